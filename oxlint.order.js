@@ -42,6 +42,7 @@ const REDIS_ORDER = [
   'search',
   'dumps',
   'commands',
+  'rounds',
   'acl',
   'settings',
   'mesh',

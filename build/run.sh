@@ -11,8 +11,8 @@
 # With npm's --ignore-scripts nothing is built first.
 set -eu
 
-BENCHMARKS='adding applications archive copying costs everyday failover holding json large latency master-failover moves
-  moving-in scaling search transactions'
+BENCHMARKS='applications archive commands copying costs everyday failover holding interfaces json large latency
+  master-failover moves scaling search transactions'
 DEMOS='damage move-in moving queue sentinel two-phase'
 TRIALS='archive archive-bases console damages memory scenarios sick'
 

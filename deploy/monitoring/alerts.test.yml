@@ -538,10 +538,10 @@ tests:
         exp_alerts:
           - exp_labels: { job: piazza, severity: critical }
             exp_annotations:
-              summary: Keys of piazza stay locked by a transaction that cannot end
-              description: piazza-client doctor names the partitions that the locks wait for. Start the machines that are down.
+              summary: Keys of piazza stay sealed by a round that cannot end
+              description: The keys wait for the owner of partition 0. Start the machines that are down, and run piazza-client doctor.
 
-  - name: PiazzaKeysLocked is quiet if the locks end within a minute
+  - name: PiazzaKeysLocked is quiet if the seals end within a minute
     interval: 1m
     input_series:
       - series: 'piazza_findings{job="piazza", instance="a:6459", level="error", check="locks"}'

@@ -171,8 +171,8 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: Keys of {{ $labels.job }} stay locked by a transaction that cannot end
-          description: piazza-client doctor names the partitions that the locks wait for. Start the machines that are down.
+          summary: Keys of {{ $labels.job }} stay sealed by a round that cannot end
+          description: The keys wait for the owner of partition 0. Start the machines that are down, and run piazza-client doctor.
 
       - alert: PiazzaCrossSlotErrors
         expr: sum by (namespace, job) (increase(piazza_error_replies_total{code="CROSSSLOT"}[15m])) > 0

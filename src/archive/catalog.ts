@@ -36,9 +36,10 @@ export interface UsableBackup extends Interval {
 
 /**
  * The normal maximum gap between the time up to which a segment has all writes (`complete`) and the time at which it
- * was closed (`cutAt`). The gap is larger only while a partition is unavailable.
+ * was closed (`cutAt`). In a ring it includes the wait for a cut. The gap is larger only while a partition is
+ * unavailable.
  */
-const LAG_MS_MAX = 2_000;
+const LAG_MS_MAX = 3_000;
 
 export class Catalog {
   readonly segments = new SegmentTree();

@@ -54,11 +54,8 @@ const emptyRow = (at: number): SecondCounts => ({ at, written: 0, deleted: 0, fl
 
 export class ChangeCounts {
   readonly #rows = new Map<number, SecondCounts>();
-  /**
-   * The latest mapping of database numbers in the log, as changed by SWAPDB and FLUSHDB. Only a cluster with a single
-   * partition has one.
-   */
-  #map = UNSWAPPED;
+  /** Each partition's latest mapping of database numbers in the log, as changed by SWAPDB and flushes. */
+  readonly #maps = new Map<number, DatabaseMap>();
 
   get rows(): readonly SecondCounts[] {
     const isAny = (row: SecondCounts): boolean => row.written + row.deleted + row.flushed + row.swaps > 0;
@@ -87,8 +84,12 @@ export class ChangeCounts {
     const hasFlushed = isFlush(entry);
     if (hasFlushed) row.flushed += 1;
     for (const effect = new EffectReader(entry); effect.next();) {
-      if (effect.database === SWAPS && !hasFlushed) this.#countMap(row, effect);
-      if (effect.database >= DATABASES_MAX || this.#map.isDiscarded(effect.database)) continue;
+      if (effect.database === SWAPS && !hasFlushed) this.#countMap(row, entry.partition, effect);
+      if (
+        effect.database >= DATABASES_MAX ||
+        this.#maps.get(entry.partition)?.isDiscarded(effect.database) === true
+      )
+        continue;
       if (effect.isDeleted) row.deleted += 1;
       else row.written += 1;
     }
@@ -98,10 +99,11 @@ export class ChangeCounts {
    * Counts a change of the database map as a FLUSHDB or a SWAPDB. The map changes again when the keys of a flushed
    * database have been deleted in the background; that change is not counted.
    */
-  #countMap(row: SecondCounts, { isDeleted, buffer, from, to }: EffectReader): void {
-    const before = this.#map;
-    this.#map = isDeleted ? UNSWAPPED : new DatabaseMap(Buffer.from(buffer.subarray(from, to)));
-    const { discarded } = this.#map;
+  #countMap(row: SecondCounts, partition: number, { isDeleted, buffer, from, to }: EffectReader): void {
+    const before = this.#maps.get(partition) ?? UNSWAPPED;
+    const map = isDeleted ? UNSWAPPED : new DatabaseMap(Buffer.from(buffer.subarray(from, to)));
+    this.#maps.set(partition, map);
+    const { discarded } = map;
     if (discarded.some((database) => !before.isDiscarded(database))) row.flushed += 1;
     else if (discarded.length === before.discarded.length) row.swaps += 1;
   }

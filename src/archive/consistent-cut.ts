@@ -1,6 +1,6 @@
 /**
- * Finds where to cut the partitions' logs, so that no cross-partition transaction is torn (Y9). A cut by time may have
- * a step of a transaction without an earlier step at another partition, since their clocks differ.
+ * Finds where to cut the partitions' logs, so that no cross-partition transaction of 0.5.0 is torn (A14). A cut by time
+ * may have a step of a transaction without an earlier step at another partition, since their clocks differ.
  *
  *     every LOCK ◄─ DECIDE ◄─ every committing FINISH ◄─ FORGET
  *

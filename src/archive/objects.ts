@@ -5,7 +5,8 @@
  * An archive is a continuous backup: base backups (full copies) plus the write-ahead log. The log is stored as a chain
  * of segments, each of which continues the previous one, its parent.
  *
- *     segment    the entries of all partitions since its parent, byte for byte (`slave/log/entry.ts`)
+ *     segment    the entries of all partitions since its parent, byte for byte (`slave/log/entry.ts`),
+ *                and the cuts of a ring
  *     part       some records of a base backup, encoded as log entries
  *     manifest   where the log of a base backup begins. It is written last (A8)
  *
@@ -32,6 +33,21 @@ export interface Track {
   readonly checksum?: Checksum | undefined;
   /** The offset from the partition's clock to the archiver's clock (`Frame.shiftMs`) at the time `complete`. */
   readonly shiftMs?: number | undefined;
+}
+
+export const completeOf = (tracks: readonly Track[]): number =>
+  tracks.reduce((earliest, { complete }) => Math.min(earliest, complete), Infinity);
+
+/** The time of the last archived entry. */
+export const latestOf = (tracks: readonly Track[]): number =>
+  tracks.reduce((latest, { time }) => Math.max(latest, time), 0);
+
+/** Log positions of all partitions that together are one instant, and have no part of a round (A13). */
+export interface RingCut {
+  /** No entry of the cut was written after this time. */
+  readonly time: number;
+  /** The last entry of each partition. */
+  readonly seqs: readonly number[];
 }
 
 /** The tolerated difference between clocks. */
@@ -72,6 +88,8 @@ export interface SegmentHead extends Head {
   readonly frames: readonly Frame[];
   /** The partitions' positions at the end of the segment. */
   readonly tracks: readonly Track[];
+  /** The cuts that this segment completes, after the last earlier one. Absent for one partition, and in format 1. */
+  readonly cuts?: readonly RingCut[] | undefined;
   /** Present after a change of the settings, and repeated periodically. */
   readonly settings?: Settings | undefined;
   /** If the settings changed several times before this segment was written: the earlier versions, oldest first. */
@@ -127,6 +145,7 @@ export const segmentShape = record<SegmentHead>({
   ...head,
   frames: list(frame, Infinity),
   tracks,
+  cuts: optional(list(record<RingCut>({ time: whole, seqs: list(whole, SLOTS) }), Infinity)),
   settings: optional(settings),
   earlierSettings: optional(list(settings, Infinity)),
   misdated: optional(record<Interval>({ from: whole, to: whole })),

@@ -4,7 +4,8 @@
  * Records are stored as a slave stores them. So their count and digest can be compared with the owners' checkpoints
  * (A9).
  *
- * If the cut at that time tears a cross-partition transaction, the archive is replayed again, up to a consistent cut.
+ * A ring is replayed up to one of its cuts (A13). Where the archive has none, as in those of 0.5.0, each log ends by
+ * its clock. If that tears a transaction of 0.5.0, the archive is replayed again, up to a consistent cut.
  */
 import { type Key, partition as partitionAt } from '../common/ids.ts';
 import type { Checksum } from '../common/message/archive.ts';
@@ -20,6 +21,7 @@ import {
   CLOCK_ERROR_MS_MAX,
   type Frame,
   type Manifest,
+  type RingCut,
   type SegmentHead,
   type Settings,
   timeOfEntry,
@@ -35,6 +37,9 @@ export type Scratch = Pick<StoreSnapshot, 'get' | 'range'> & WritableTree;
  * for a log position several seconds later.
  */
 const CHECKSUMS_MAX = 1 << 19;
+
+/** A dump has every write that was acknowledged this long before its time. */
+const BEHIND_MS_MAX = 1_000;
 
 const CLEARED_AT_ONCE = { records: 4_096, bytes: 4 << 20 };
 
@@ -78,6 +83,12 @@ export class Replay {
   settings: Settings;
   /** Whether a clock jumped around the target time. */
   isMisdated = false;
+  /** Whether the cut lacks a write from well before the target time. */
+  isBehind = false;
+  /** Whether the logs end by their clocks, although they may have rounds. */
+  isByClocks = false;
+  /** The ring's cut at which the logs end, if they do. */
+  readonly ringCut: RingCut | undefined;
   /** The partitions that were compared with a checkpoint, and those that differed from one. */
   readonly compared = new Set<number>();
   readonly differing = new Set<number>();
@@ -89,8 +100,9 @@ export class Replay {
   #cut: ConsistentCut | undefined;
 
   /** If `cut` is given, the logs end there instead of at the time `at`. */
-  constructor(store: Scratch, manifest: Manifest, at: number, cut?: ConsistentCut) {
-    this.#cut = cut;
+  constructor(store: Scratch, manifest: Manifest, at: number, cut?: ConsistentCut | RingCut) {
+    this.ringCut = cut !== undefined && 'time' in cut ? cut : undefined;
+    this.#cut = cut && { isTorn: false, ...cut };
     this.#finder = new CutFinder(manifest.highest, at);
     this.#store = store;
     this.#manifest = manifest;
@@ -113,25 +125,26 @@ export class Replay {
    * Replays a segment, skipping entries that an earlier segment had.
    * @throws ArchiveError if the remaining entries do not continue the log.
    */
-  takeSegment(
-    { frames, tracks, settings, earlierSettings = [], misdated }: SegmentHead,
-    payload: Buffer,
-  ): void {
+  takeSegment(head: SegmentHead, payload: Buffer): void {
+    const { frames, tracks, cuts, misdated } = head;
     for (const [partition, table] of this.#tables.entries()) this.#remember(partition, table);
     for (const [frame, bytes] of framesIn(frames, payload)) this.#takeFrame(frame, bytes);
     for (const [partition, track] of tracks.entries()) this.#check(partition, track);
-    for (const one of settings === undefined ? [] : [...earlierSettings, settings])
-      if (this.settings.time <= one.time && one.time <= this.#at) this.settings = one;
+    this.#takeSettings(head);
+    this.isByClocks ||= cuts !== undefined && this.ringCut === undefined;
     this.isMisdated ||= misdated !== undefined && misdated.from < this.#at && this.#at <= misdated.to;
   }
 
   /**
    * @throws ArchiveError if a partition's log was not replayed as far as its base backup's parts, so that it may hold
-   * data from after the target time.
+   * data from after the target time; or if it ends before the ring's cut.
    */
   end(): void {
     const early = this.#tables.findIndex((table, partition) => !this.#isExact(partition, table));
     if (early >= 0) throw new ArchiveError(`the log of partition ${early} ends before its base backup does`);
+    const short =
+      this.ringCut?.seqs.findIndex((seq, partition) => seq !== this.#tableOf(partition).position.seq) ?? -1;
+    if (short >= 0) throw new ArchiveError(`the log of partition ${short} ends before its cut`);
   }
 
   /** After `end`: the cut that another replay must reach, or undefined if this one has ended at it. */
@@ -144,6 +157,11 @@ export class Replay {
   /** After `betterCut`: whether the archive lacks a step of a transaction that cannot be left out. */
   get isTorn(): boolean {
     return this.#cut?.isTorn === true;
+  }
+
+  #takeSettings({ settings, earlierSettings = [] }: SegmentHead): void {
+    for (const one of settings === undefined ? [] : [...earlierSettings, settings])
+      if (this.settings.time <= one.time && one.time <= this.#at) this.settings = one;
   }
 
   #tableOf(partition: number): ReplayedTable {
@@ -164,6 +182,8 @@ export class Replay {
       if (isRepeated(entry, table)) continue;
       this.#finder.takeEntry(entry, timeOfEntry(entry, frame));
       table.isOver ||= last === undefined ? timeOfEntry(entry, frame) > this.#at : entry.seq > last;
+      this.isBehind ||=
+        table.isOver && this.ringCut !== undefined && timeOfEntry(entry, frame) < this.#at - BEHIND_MS_MAX;
       if (table.isOver) continue;
       checkNext(entry, partition, table.position);
       this.#apply(table, entry);

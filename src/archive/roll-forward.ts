@@ -1,9 +1,12 @@
 /**
- * Finishes the cross-partition transactions that are decided in a scratch store, as FINISH would (Y9). A lock without a
- * decision has changed nothing. The store is only dumped afterwards, so hidden records are not cleaned up.
+ * Finishes what is decided in a scratch store that is of no cut: the seals of rounds, and the locks of 0.5.0 (A14).
+ * Without a decision, neither has changed anything. The store is only dumped afterwards, so hidden records are not
+ * cleaned up.
  */
-import { type Key, TRANSACTIONS } from '../common/ids.ts';
+import { INDEXES, type Key, TRANSACTIONS } from '../common/ids.ts';
+import { keyAbove } from '../common/store/ordered-store.ts';
 import { decoded, type Layout } from '../common/wire/layout.ts';
+import { FLUSH_KEY } from '../redis/keyspace/database-map.ts';
 import type { Effect } from '../redis/keyspace/entry.ts';
 import {
   attemptOf,
@@ -14,8 +17,10 @@ import {
   PREPARED,
 } from '../redis/keyspace/locks/records.ts';
 import {
+  databaseOfData,
   databaseSpan,
   dataKey,
+  dataSpan,
   firstIdOf,
   partitionOfTable,
   restOfName,
@@ -24,7 +29,10 @@ import {
 import { encodeRecord, keyOfRecord, valueIn } from '../slave/tables/record.ts';
 import { ArchiveError } from './error.ts';
 import type { Scratch } from './replay.ts';
-import { shiftedEntry } from '../slave/serving/cross-partition/copies.ts';
+import { CONDUCTING, LEDGER, LEDGER_KEY, SEAL, SEAL_KEY } from '../redis/rounds/records.ts';
+import { shiftedEntry } from '../redis/rounds/clocks.ts';
+
+const FLUSHED_AT_ONCE = { records: 4_096, bytes: 4 << 20 };
 
 interface Table {
   readonly id: TableId;
@@ -38,12 +46,36 @@ export function rollForward(store: Scratch, tables: readonly Table[]): void {
       .range(from, to, { records: Infinity, bytes: Infinity })
       .map(keyOfRecord)
       .filter(isLockKey);
-    for (const effect of locks.flatMap((key) => decidedEffects(store, table, key))) {
+    for (const effect of [
+      ...locks.flatMap((key) => decidedEffects(store, table, key)),
+      ...sealedEffects(store, table.id),
+    ]) {
       const place = dataKey(table.id, effect.key);
-      if (effect.kind === 'delete') store.remove(place);
+      if (effect.key === FLUSH_KEY) flush(store, table.id);
+      else if (effect.kind === 'delete') store.remove(place);
       else store.put(place, encodeRecord(place, effect, restOfName(effect.key)));
     }
   }
+}
+
+/** A ring's flush keeps the search catalog, and the records of rounds. */
+function flush(store: Scratch, id: TableId): void {
+  const { from: start, to } = dataSpan(id);
+  for (let from = start; ;) {
+    const keys = store.range(from, to, FLUSHED_AT_ONCE).map(({ key }) => key);
+    for (const key of keys) if (![INDEXES, TRANSACTIONS].includes(databaseOfData(key))) store.remove(key);
+    const last = keys.at(-1);
+    if (last === undefined) return;
+    from = keyAbove(last);
+  }
+}
+
+function sealedEffects(store: Scratch, id: TableId): readonly Effect[] {
+  const seal = recordAt(store, dataKey(id, SEAL_KEY), SEAL);
+  if (seal === undefined) return [];
+  const ledger = recordAt(store, dataKey(firstIdOf(CONDUCTING), LEDGER_KEY), LEDGER) ?? [];
+  const line = ledger.find(({ partitions }) => partitions.includes(partitionOfTable(id)));
+  return line?.round === seal.round ? seal.effects : [];
 }
 
 function decidedEffects(store: Scratch, { id, aheadMs }: Table, lockKey: Key): readonly Effect[] {

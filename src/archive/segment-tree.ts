@@ -13,7 +13,7 @@ import { ArchiveError } from './error.ts';
 export interface ArchiveSegment {
   /** The segment's end time: later than its parent's, and no earlier than any of its entries. */
   readonly cutAt: number;
-  /** The segment and its ancestors have every entry up to this time. */
+  /** The segment and its ancestors have every entry up to this time and, in a ring, a cut with all of them. */
   readonly complete: number;
   readonly id: number;
   readonly parent: number;

@@ -299,8 +299,11 @@ export class PiazzaClient implements AsyncDisposable {
    *
    * @throws RefusedError for an error reply, and the same errors as every call.
    */
-  async command(args: Args, options: CommandOptions = {}): Promise<Reply> {
+  async command(given: Args, options: CommandOptions = {}): Promise<Reply> {
     if (this.#closed) throw new UsageError('the client was closed');
+    if (typeof given === 'string') throw new UsageError('give a command as an array of its words');
+    // The words are encoded again for each attempt, and the caller may change its array meanwhile.
+    const args = [...given];
     checkArgs(args);
     if (options.signal?.aborted === true) throw new AbortedError(true);
     const { purpose = 'write' } = options;
@@ -409,16 +412,31 @@ export class PiazzaClient implements AsyncDisposable {
   }
 }
 
+const isText = (arg: unknown): boolean => typeof arg === 'string' || Buffer.isBuffer(arg);
+
+/** A command's name and subcommand. Only their beginnings are decoded, since the second word may be a long value. */
+const namesOf = (args: Args): string =>
+  args
+    .slice(0, 2)
+    .map((arg) => (typeof arg === 'string' ? arg.slice(0, 16) : arg.toString('latin1', 0, 16)))
+    .join(' ');
+
 function checkArgs(args: Args): void {
   if (args.length === 0) throw new UsageError('a command needs at least one word');
+  if (!args.every(isText)) throw new UsageError('each word of a command must be a string or a Buffer');
   // SELECT would affect other calls, since all calls share the connections.
   if (/^select$/i.test(String(args[0])) && String(args[1]) !== '0')
     throw new UsageError('a client selects no database: name it with each call, in `database`');
+  // Replies are matched with calls by their order.
+  if (/^([ps]?(un)?subscribe|monitor|client reply)( |$)/i.test(namesOf(args)))
+    throw new UsageError('this command has no single reply: use a Redis client for it');
 }
 
 const isClusterCommand = ([name = '']: Args): boolean => /^piazza$/i.test(String(name));
 
 function loginOf({ user = DEFAULT_USER, password }: ConnectOptions): Entry['login'] {
+  if (!isText(user) || !(password === undefined || isText(password)))
+    throw new UsageError('`user` and `password` must be strings');
   if (password !== undefined) return { user, password };
   if (user !== DEFAULT_USER) throw new UsageError(`${user} needs a password to log in`);
   return undefined;

@@ -15,7 +15,11 @@ export interface KeyChange {
   readonly events: readonly string[];
   /** The mark of the command that made the change, if it had one. */
   readonly by?: Mark | undefined;
+  /** The change is part of a round, whose conductor has reported it to the gateways (Y6). */
+  readonly isTold?: true;
 }
+
+export const isTold = (change: KeyChange): boolean => change.isTold === true;
 
 /**
  * A pseudo-event without a key: a marked command has run, and its reply follows. The event precedes the command's

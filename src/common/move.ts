@@ -120,13 +120,17 @@ export function mismatchText(last: Move | undefined, id: string): string {
   return isUnderWay(last) ? `another move is under way: ${moveText(last)}` : `no move ${id} is under way`;
 }
 
-/** The error that a client's write gets during a move. */
-export const readOnlyDuring = ({ stage }: Move): Failure =>
-  new Failure(
-    stage === 'out'
-      ? "READONLY You can't write against this cluster: its data is being moved to another server."
-      : "READONLY You can't write against this cluster until the move into it is cut over.",
-  );
+const movingOut = /* @__PURE__ */ new Failure(
+  "READONLY You can't write against this cluster: its data is being moved to another server.",
+);
+const movingIn = /* @__PURE__ */ new Failure(
+  "READONLY You can't write against this cluster until the move into it is cut over.",
+);
+
+/** The errors that a client's write gets during a move. */
+export const READ_ONLY_FAILURES: readonly Failure[] = [movingOut, movingIn];
+
+export const readOnlyDuring = ({ stage }: Move): Failure => (stage === 'out' ? movingOut : movingIn);
 
 /** The error of a batch in which a command has failed. `index` counts from 0. */
 export const failedInBatch = (index: number, error: string): Failure =>

@@ -14,9 +14,13 @@ import { FOR_PROTOCOL } from '../common/wire/greeting.ts';
 /** The greeting opens a read connection, on which a slave pushes nothing until it is asked to report changes. */
 export const CHANGES_GREETING: readonly string[] = ['PIAZZA', 'READER', FOR_PROTOCOL];
 
+/** How long a client that needs all changes waits for the slaves to confirm that they report them. */
+const AGREEING_MS_MAX = 1_000;
+
 interface ListeningDeps {
   /** Asks a slave to start or stop reporting changes. */
   readonly ask: (slave: SlaveId, isWanted: boolean) => void;
+  readonly after: (ms: number, then: () => void) => void;
   /** Changes may have been missed. */
   readonly missed: () => void;
   /** Keyspace events of this slave may have been missed. */
@@ -31,6 +35,8 @@ export class ChangeSubscription {
   /** The slaves that have owned a partition since they last confirmed, and so may have had events to report. */
   readonly #sources = new Set<SlaveId>();
   #stage: 'off' | 'asking' | 'on' = 'off';
+  /** Counts the changes from `off` to `asking`, so that a deadline ends only the wait for which it was set. */
+  #askings = 0;
   #waiting: (() => void)[] = [];
 
   constructor(deps: ListeningDeps) {
@@ -46,12 +52,15 @@ export class ChangeSubscription {
     if (this.#stage === 'off') {
       this.#stage = 'asking';
       for (const slave of this.#slaves.keys()) this.#deps.ask(slave, true);
+      const asking = (this.#askings += 1);
+      this.#deps.after(AGREEING_MS_MAX, () => {
+        if (asking === this.#askings) this.#turnOn();
+      });
     }
     this.#look();
   }
 
-  /** Stops waiting for slaves that have not yet confirmed that they report changes. */
-  hurry(): void {
+  #turnOn(): void {
     if (this.#stage === 'off') return;
     this.#stage = 'on';
     const waiting = this.#waiting;
@@ -102,6 +111,6 @@ export class ChangeSubscription {
   }
 
   #look(): void {
-    if (this.#stage !== 'off' && [...this.#slaves.values()].every((hasAgreed) => hasAgreed)) this.hurry();
+    if (this.#stage !== 'off' && [...this.#slaves.values()].every((hasAgreed) => hasAgreed)) this.#turnOn();
   }
 }

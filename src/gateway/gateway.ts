@@ -23,8 +23,7 @@
  * Invariants
  *   1. Everything that a lane has in flight is on one link, in the order of the lane.
  *   2. An open lane has nothing queued, and its link is open.
- *   3. A blocked lane with queued commands has commands in flight, or a retry time, or no link to its owner, or a
- *      transaction holds it. So it
+ *   3. A blocked lane with queued commands has commands in flight, or a retry time, or no link to its owner. So it
  *      is never stuck: a tick, an opened link or a new view retries it.
  *   4. At most `commandsMax` commands are unanswered.
  *   5. No unanswered command has a deadline before `deadlineAt`.
@@ -37,7 +36,6 @@ import { invariant, unreachable } from '../common/invariant.ts';
 import { after, instant, type Instant, LONG_AGO } from '../common/time.ts';
 import { ownerOf, type View } from '../common/view.ts';
 import { isNotice } from '../redis/frontend/blocking/link-messages.ts';
-import { enterDbsize, hasMoves, isCount, loseCounts, onCount } from './scatter-gather/dbsize.ts';
 import {
   block,
   breakLink,
@@ -45,14 +43,13 @@ import {
   lostPartition,
   onReply,
   ownerLink,
-  releaseLane,
   tellHeard,
   tellOwner,
   tryOpen,
 } from './lane.ts';
 import { tellAgain } from './reply-acks.ts';
 import { newMerge } from './scatter-gather/merge.ts';
-import { askForSteps } from './step-links.ts';
+import { sendBatch } from './batch-link.ts';
 import { expireOverdue, noteSignOfLife } from './timeouts.ts';
 import { breakReadLink, enterOrAsk, onReadLinkOpened, onReadReplies } from './readers.ts';
 import { failure, TOO_MANY } from './refusal.ts';
@@ -64,6 +61,7 @@ import {
   type Effect,
   type Form,
   type Forward,
+  type InWave,
   isOfRing,
   type Lane,
   type Link,
@@ -87,13 +85,14 @@ export type Input =
       readonly kind: 'commands';
       readonly client: number;
       readonly commands: readonly Routed[];
+      readonly inWave?: InWave;
       readonly now: Instant;
     }
   | Withdrawal
   /** A fire-and-forget command for the partition's owner. It bypasses the lane, and is dropped if no link is open. */
   | { readonly kind: 'tell'; readonly partition: Partition; readonly bytes: Buffer; readonly now: Instant }
-  /** The cross-partition transaction that has held the partition's lane has ended. */
-  | { readonly kind: 'lane-released'; readonly partition: Partition; readonly now: Instant }
+  /** All commands behind one that has strayed have been given back, so the client's next ones may enter the lanes. */
+  | { readonly kind: 'client-returned'; readonly client: number; readonly now: Instant }
   /** Complete replies as bytes, in the order in which the slave sent them. */
   | {
       readonly kind: 'replies';
@@ -171,11 +170,11 @@ const isOfReadLink = (input: Input): input is ReadLinkInput =>
 function dispatch(state: State, input: Exclude<Input, ReadLinkInput | Withdrawal>): void {
   switch (input.kind) {
     case 'commands':
-      return onCommands(state, input.client, input.commands, input.now);
+      return onCommands(state, input);
     case 'tell':
       return tellOwner(state, input.partition, input.bytes, input.now);
-    case 'lane-released':
-      return releaseLane(state, laneOf(state, input.partition), input.now);
+    case 'client-returned':
+      return void state.diverted.delete(input.client);
     case 'replies':
       return onReplies(state, input.slave, input.replies, input.now);
     case 'link-opened':
@@ -217,15 +216,15 @@ function onStop(state: State, now: Instant): void {
   expireOverdue(state, after(now, state.config.requestTimeoutMs));
 }
 
-function onCommands(state: State, client: number, commands: readonly Routed[], now: Instant): void {
+function onCommands(state: State, { client, commands, inWave, now }: Input & { kind: 'commands' }): void {
   const deadline = after(now, state.config.requestTimeoutMs);
   state.deadlineAt ??= deadline;
   for (const command of commands) {
     const room = state.config.commandsMax - state.live;
-    // Steps are always taken, since they end transactions that were admitted.
-    if (command.kind !== 'steps' && room < (command.kind === 'split' ? command.parts.length : 1))
-      refuseMore(state, command, client);
-    else admit(state, command, { client, deadline, now });
+    // A batch is always taken, since a refusal would say nothing about an earlier copy of it.
+    if (command.kind !== 'batch' && room < (command.kind === 'split' ? command.parts.length : 1))
+      refuseMore(state, command, client, inWave);
+    else admit(state, command, { client, deadline, now, inWave });
   }
 }
 
@@ -233,22 +232,14 @@ interface Arrival {
   readonly client: number;
   readonly deadline: Instant;
   readonly now: Instant;
+  readonly inWave?: InWave;
 }
 
-function admit(state: State, command: Routed, { client, deadline, now }: Arrival): void {
+function admit(state: State, command: Routed, { client, deadline, now, inWave }: Arrival): void {
   const { request } = command;
   switch (command.kind) {
     case 'single': {
-      const {
-        write,
-        isWatch,
-        isWait = false,
-        isTransaction = isWait,
-        isForOwner,
-        bytes,
-        scripts,
-        job,
-      } = command;
+      const { write, isWatch, isWait = false, isTransaction = isWait, isForOwner, bytes, scripts } = command;
       const order = {
         request,
         client,
@@ -259,7 +250,7 @@ function admit(state: State, command: Routed, { client, deadline, now }: Arrival
         deadline,
         bytes,
         scripts,
-        job,
+        inWave,
       };
       const lane = laneOf(state, command.partition);
       lane.hasWaits ||= isWait;
@@ -269,14 +260,18 @@ function admit(state: State, command: Routed, { client, deadline, now }: Arrival
     }
     case 'split':
       return admitSplit(state, command, { client, deadline, now });
-    case 'dbsize':
-      return enterDbsize(state, { ...command, client, deadline }, now);
     case 'snapshot':
-      return askOwner(state, command.partition, { request, client, deadline, bytes: command.bytes });
-    case 'steps':
-      return askForSteps(state, command, { client, deadline, now });
+      return askOwner(state, command, { request, client, deadline, bytes: command.bytes });
+    case 'batch':
+      return sendBatch(state, command, { deadline, now });
     case 'part':
-      return askAside(state, command.slave, { request, client, deadline, bytes: command.bytes });
+      return askAside(state, command.slave, {
+        request,
+        client,
+        deadline,
+        bytes: command.bytes,
+        isInLine: command.isInLine,
+      });
     default:
       return unreachable(command);
   }
@@ -295,7 +290,14 @@ function admitSplit(state: State, command: Routed & { kind: 'split' }, arrival: 
   const merge = newMerge(whole, form, parts.length);
   for (const { partition, bytes, places } of parts) {
     const lane = laneOf(state, partition);
-    const order = { request, client, write, isForOwner: isOfRing(form), deadline, bytes };
+    const order = {
+      request,
+      client,
+      write,
+      isForOwner: command.isForOwner ?? isOfRing(form),
+      deadline,
+      bytes,
+    };
     const part = newForward(order, lane, merge);
     if (form.kind === 'values') merge.places.set(part, places);
     enterOrAsk(state, lane, part, now);
@@ -313,9 +315,9 @@ function lostAmong(
   return parts.find(({ partition }) => state.unavailable.has(partition))?.partition;
 }
 
-function refuseMore(state: State, command: Routed, client: number): void {
+function refuseMore(state: State, command: Routed, client: number, inWave: InWave): void {
   const refused = newForward(
-    { request: command.request, client, write: isWrite(command), deadline: instant(0), bytes: EMPTY },
+    { request: command.request, client, write: isWrite(command), deadline: instant(0), bytes: EMPTY, inWave },
     undefined,
     undefined,
   );
@@ -350,8 +352,7 @@ function onReplies(state: State, slave: LinkName, replies: readonly Buffer[], no
       state.effects.push({ kind: 'drop', slave });
       return;
     }
-    if (isCount(forward)) onCount(state, forward, raw, now);
-    else onReply(state, forward, raw, now);
+    onReply(state, forward, raw, now);
   }
   tellHeard(state, now);
 }
@@ -372,14 +373,12 @@ function onLinkClosed(state: State, { slave, unsent, now }: Input & { kind: 'lin
     state,
     (partition) => state.view !== undefined && ownerOf(state.view, partition)?.slave === slave,
   );
-  loseCounts(state, link, now);
   breakLink(state, link, unsent, now);
   state.links.delete(slave);
 }
 
 function onView(state: State, { view, unavailable, now }: Input & { kind: 'view' }): void {
   invariant(view.configurations.length === state.config.partitions, 'the number of partitions never changes');
-  if (hasMoves(state.view, view)) state.moves += 1;
   loseWaits(
     state,
     (one) =>

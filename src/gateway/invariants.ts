@@ -121,13 +121,10 @@ function checkNotAtFollower(state: State, { client, answered, lane }: Forward): 
   );
 }
 
-/** Checks that a blocked lane with nothing in flight will be woken: by its timer, its link or its transaction. */
+/** Checks that a blocked lane with nothing in flight will be woken: by its timer or its link. */
 function checkReason(state: State, lane: Lane): void {
   const { retryAt } = lane;
   const isWatched = retryAt !== undefined && state.retryAt !== undefined && state.retryAt <= retryAt;
   const isCutOff = ownerLink(state, lane)?.open !== true;
-  invariant(
-    isWatched || isCutOff || lane.heldBy !== undefined,
-    () => `partition ${lane.partition} waits for nothing`,
-  );
+  invariant(isWatched || isCutOff, () => `partition ${lane.partition} waits for nothing`);
 }

@@ -50,6 +50,7 @@ import {
   isUncertain,
   refusalForClient,
   refusalOf,
+  SPANNING,
   unknown,
 } from './refusal.ts';
 import { textsFor } from './sent-scripts.ts';
@@ -112,7 +113,8 @@ const unservedText = (lane: Lane | undefined): string | undefined =>
 /** Passes a new command, or a part of one, to its lane. */
 export function enter(state: State, lane: Lane, forward: Forward, now: Instant): void {
   state.live += 1;
-  sendOrQueue(state, lane, forward, now);
+  if (isDiverted(state, forward)) answer(state, forward, SPANNING);
+  else sendOrQueue(state, lane, forward, now);
 }
 
 /** When a command times out, including the extra time for overloaded hosts and busy slaves (B2). */
@@ -196,7 +198,7 @@ export const ownerLink = (state: State, lane: Lane): Link | undefined => {
 
 /** Opens a blocked lane if nothing prevents it, and sends its queued commands in order. */
 export function tryOpen(state: State, lane: Lane, now: Instant): void {
-  if (lane.open || lane.lost || lane.heldBy !== undefined || lane.sent > 0 || queuedOf(lane) === 0) return;
+  if (lane.open || lane.lost || lane.sent > 0 || queuedOf(lane) === 0) return;
   if (lane.retryAt !== undefined && now < lane.retryAt) return;
   lane.retryAt = undefined;
   const front = lane.returned.at(0) ?? lane.waiting.at(0);
@@ -301,23 +303,30 @@ export function onReply(state: State, forward: Forward, raw: Buffer, now: Instan
 }
 
 function onRefusal(state: State, forward: Forward, raw: Buffer, now: Instant): void {
-  const { lane, job } = forward;
+  const { lane } = forward;
   if (!isDoubtful(forward)) forward.refusal = raw;
   if (forward.answered || lane === undefined) return;
-  // A command that needs other partitions leaves its lane only when no earlier one has to be sent again (Y15).
-  if (!isSpanning(raw) || lane.returned.length > 0 || lane.heldBy !== undefined)
-    return comeBack(state, lane, forward, now);
-  if (isDoubtful(forward)) return giveUp(state, forward);
-  if (job !== undefined) lane.heldBy = forward;
-  answer(state, forward, CROSS_SLOT);
+  // A command that needs other partitions leaves its lane only when no earlier one has to be sent again (Y1).
+  const hasStrayed = isSpanning(raw) && lane.returned.length === 0;
+  if (!hasStrayed) comeBack(state, lane, forward, now);
+  else if (isDoubtful(forward)) giveUp(state, forward);
+  else if (forward.inWave === 'kept') divert(state, lane, forward);
+  else answer(state, forward, CROSS_SLOT);
 }
 
-/** Lets a lane go on after the transaction that has held it. The time of its commands begins anew. */
-export function releaseLane(state: State, lane: Lane, now: Instant): void {
-  lane.heldBy = lane.retryAt = undefined;
-  lane.pauses = 0;
-  lane.drainingAt = now;
-  tryOpen(state, lane, now);
+const isDiverted = ({ diverted }: State, { client, inWave }: Forward): boolean =>
+  diverted.size > 0 && inWave === 'kept' && diverted.has(client);
+
+/** Gives back a command that has strayed, and all later ones of its client. The lane goes on without a pause. */
+function divert(state: State, lane: Lane, strayed: Forward): void {
+  state.diverted.add(strayed.client);
+  answer(state, strayed, SPANNING);
+  lane.hasDiverted = true;
+  const waiting = [...lane.waiting];
+  lane.waiting.clear();
+  for (const forward of waiting)
+    if (isDiverted(state, forward)) answer(state, forward, SPANNING);
+    else lane.waiting.push(forward);
 }
 
 function noteShortage(lane: Lane, { number }: Forward, raw: Buffer, now: Instant): void {
@@ -345,6 +354,8 @@ function comeBack(state: State, lane: Lane, forward: Forward, now: Instant): voi
     giveUp(state, forward);
     return;
   }
+  if (isDiverted(state, forward))
+    return isDoubtful(forward) ? giveUp(state, forward) : answer(state, forward, SPANNING);
   queue(state, lane.returned, forward);
   state.troubled.add(lane);
 }
@@ -352,8 +363,11 @@ function comeBack(state: State, lane: Lane, forward: Forward, now: Instant): voi
 /** Called when a blocked lane has nothing in flight any more. Retries at once if the owner or the link has changed. */
 export function onDrained(state: State, lane: Lane, now: Instant): void {
   const sameAsRefused =
-    lane.refused && lane.epoch === epochOf(state, lane) && lane.link === ownerLink(state, lane);
-  lane.refused = false;
+    lane.refused &&
+    !lane.hasDiverted &&
+    lane.epoch === epochOf(state, lane) &&
+    lane.link === ownerLink(state, lane);
+  lane.refused = lane.hasDiverted = false;
   if (sameAsRefused && !failWrites(state, lane, now)) {
     lane.retryAt = after(now, doublingPauseMs(PAUSE, lane.pauses));
     lane.pauses += 1;

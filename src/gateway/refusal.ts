@@ -16,7 +16,7 @@ import {
   withCause,
 } from '../common/fault.ts';
 import type { Failure } from '../common/reply.ts';
-import { spansPartitions } from '../redis/keyspace/locks/steps.ts';
+import { spansPartitions } from '../redis/rounds/batches.ts';
 import { crossSlot } from '../redis/resp/errors.ts';
 
 const MINUS = 0x2d;
@@ -43,10 +43,10 @@ export const failure = (...of: Parameters<typeof fault>): Buffer => errorReply(f
 
 export const CROSS_SLOT = errorReply(crossSlot);
 
-const SPANNING = errorReply(spansPartitions);
+export const SPANNING = errorReply(spansPartitions);
 
-/** Whether the command was refused because it needs keys of other partitions (Y15). */
-export const isSpanning = (raw: Buffer): boolean => raw.equals(SPANNING);
+/** Whether the command was refused because it needs keys of other partitions (Y1). */
+export const isSpanning = (raw: Buffer): boolean => raw.length === SPANNING.length && raw.equals(SPANNING);
 
 /** The error reply to a write whose outcome is not known. */
 export const unknown = (cause: UncertainCause): Buffer => errorReply(uncertain(cause));
@@ -79,7 +79,7 @@ export const forNumbering = (raw: Buffer): Buffer => (isLost(raw) ? LOST : raw);
  * gateway.
  */
 export const refusalForClient = (raw: Buffer): Buffer =>
-  refusalOf(raw, true) === 'MOVED' ? failure('TRYAGAIN') : raw;
+  refusalOf(raw, true) === 'MOVED' || isSpanning(raw) ? failure('TRYAGAIN') : raw;
 
 /** The name under which an error reply is counted: its code and, for UNCERTAIN, the cause. */
 export function codeOf(raw: Buffer): string {

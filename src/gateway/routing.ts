@@ -2,14 +2,15 @@
  * Routing: finds the partitions that a command concerns.
  *
  *    GET k            ► one partition; the bytes are forwarded unchanged
- *    DEL a b c        ► one part for each partition, newly encoded; `merge.ts` combines the replies
- *    MSET a 1 b 2     ► CROSSSLOT if a and b are in different partitions, for which `transactions/` takes over
+ *    MGET a b c       ► one part for each partition, newly encoded; `merge.ts` combines the replies
+ *    MSET a 1 b 2     ► CROSSSLOT if a and b are in different partitions, for which `waves/` makes a job
  *
  * Finding each partition's owner is left to the gateway's state machine.
  */
-import { EMPTY } from '../common/util/empty.ts';
+import { holderIn } from '../common/message/snapshot.ts';
 import { carrying, type Extras } from '../redis/commands/piazza/in-database.ts';
 import { crossSlot } from '../redis/resp/errors.ts';
+import { isSwapdb } from '../redis/commands/generic/swap.ts';
 import { keysOf } from '../redis/commands/check.ts';
 import { partitionIn } from '../redis/resp/parse/partition-args.ts';
 import { type CommandSpec, isOnOnlyPartition } from '../redis/commands/registry.ts';
@@ -34,7 +35,6 @@ import { encodeCommand } from '../redis/resp/writer.ts';
 import { decodeCursor } from './scatter-gather/scan.ts';
 import { type RoutedPart, slotsOfArgs, split } from './scatter-gather/split.ts';
 import type { Form } from './state.ts';
-import type { Job } from './transactions/job.ts';
 
 /** A client's command, ready for the state machine. `request` is its number at the dispatcher. */
 export type Routed =
@@ -54,37 +54,32 @@ export type Routed =
       readonly bytes: Buffer;
       /** The scripts that the command refers to by SHA-1. */
       readonly scripts?: readonly NamedText[];
-      /** The command as a cross-partition transaction, if it may turn out to need one. */
-      readonly job?: Job | undefined;
+      /** The key, if the command is known to have only one. */
+      readonly key?: Key | undefined;
     }
   | {
       readonly kind: 'split';
       readonly request: number;
-      readonly write: boolean;
+      readonly write: false;
+      readonly isForOwner?: boolean;
       readonly form: Form;
       readonly parts: readonly RoutedPart[];
     }
-  /** Counts the keys of a database in all partitions. `database` defaults to 0. */
+  /** Jobs of these clients, for the conductor. */
   | {
-      readonly kind: 'dbsize';
+      readonly kind: 'batch';
       readonly request: number;
       readonly bytes: Buffer;
-      readonly database?: number;
-    }
-  /** Steps of a cross-partition transaction, for the slave that owns these partitions. */
-  | {
-      readonly kind: 'steps';
-      readonly request: number;
-      readonly slave: SlaveId | undefined;
-      readonly partitions: readonly Partition[];
-      readonly bytes: Buffer;
-      readonly scripts: readonly NamedText[] | undefined;
+      readonly scripts: readonly NamedText[];
+      readonly clients: readonly number[];
     }
   /** A request of a backup or a search to the partition's owner, which is not sent again. */
   | {
       readonly kind: 'snapshot';
       readonly request: number;
       readonly partition: Partition;
+      /** The slave that has the backup's snapshot, and is asked instead while it can be reached. */
+      readonly holder?: SlaveId | undefined;
       readonly bytes: Buffer;
     }
   /** A request to a specific slave, for a part of a long reply or for log data to archive. */
@@ -93,29 +88,28 @@ export type Routed =
       readonly request: number;
       readonly slave: SlaveId;
       readonly bytes: Buffer;
+      /** Whether it takes the link of ordinary commands. */
+      readonly isInLine?: boolean;
     };
+
+export type Single = Routed & { readonly kind: 'single' };
 
 export const isWrite = (routed: Routed): boolean => 'write' in routed && routed.write;
 
-/** Attaches the scripts that a routed command refers to, and its job. */
-export const naming = (
-  scripts: readonly NamedText[],
-  routed: Routed | Failure,
-  job?: Job,
-): Routed | Failure =>
-  routed instanceof Failure || routed.kind !== 'single' ? routed : { scripts, job, ...routed };
+/** Attaches the scripts that a routed command refers to. */
+export const naming = (scripts: readonly NamedText[], routed: Routed | Failure): Routed | Failure =>
+  routed instanceof Failure || routed.kind !== 'single' ? routed : { scripts, ...routed };
 
 /**
  * Restricts a command to the partition's owner. A blocked client's retry needs this: the client is woken by a change at
  * the owner, and would block again if a lagging replica did not have that change yet.
  */
 export const atOwner = (routed: Routed): Routed =>
-  routed.kind === 'single' ? { isForOwner: true, ...routed } : routed;
+  routed.kind === 'single' || routed.kind === 'split' ? { isForOwner: true, ...routed } : routed;
 
 /** Wraps a routed command so that it runs in `database`, with the given extras. */
 export function routedIn(database: number, routed: Routed, extras: Extras = {}): Routed {
   if (database === 0 && extras.isNoTouch !== true && extras.mark === undefined) return routed;
-  if (routed.kind === 'dbsize') return { ...routed, database, bytes: carrying(database, routed.bytes) };
   if (routed.kind !== 'split') return { ...routed, bytes: carrying(database, routed.bytes, extras) };
   const parts = routed.parts.map((part) => ({ ...part, bytes: carrying(database, part.bytes, extras) }));
   return { ...routed, parts };
@@ -126,7 +120,7 @@ export interface RoutingScope {
   readonly sharding: Sharding;
   /** The client's database. */
   readonly database: number;
-  /** Whether even a command that could be split, such as MGET, must take effect at one instant. */
+  /** Whether even a read that could be split, such as MGET, must stay whole. */
   readonly isWhole?: boolean;
 }
 
@@ -143,7 +137,7 @@ export function routeCommand(
   const only = command.args[spec.onlyKey];
   if (spec.onlyKey > 0 && only !== undefined)
     return routeToKey(request, spec, { raw: command.raw, key: key(only) }, scope);
-  return beginsApart(spec, command.args, scope) ? crossSlot : routeBySlots(request, spec, command, scope);
+  return routeBySlots(request, spec, command, scope);
 }
 
 export interface OnOneKey extends Pick<Request, 'raw'> {
@@ -155,18 +149,7 @@ export const routeToKey = (
   spec: CommandSpec,
   command: OnOneKey,
   { sharding, database }: RoutingScope,
-): Routed => single(request, spec, command, partitionOfKey(command.key, sharding, database));
-
-/** Whether the first two keys of a wide MGET are in different partitions, which saves hashing all the others here. */
-const beginsApart = (
-  { name }: CommandSpec,
-  [, first = EMPTY, second]: readonly Buffer[],
-  { sharding, database, isWhole }: RoutingScope,
-): boolean =>
-  name === 'mget' &&
-  isWhole === true &&
-  second !== undefined &&
-  partitionOfKey(key(first), sharding, database) !== partitionOfKey(key(second), sharding, database);
+): Single => single(request, spec, command, partitionOfKey(command.key, sharding, database));
 
 function routeBySlots(
   request: number,
@@ -178,14 +161,15 @@ function routeBySlots(
   const slots = slotsOfCommand(spec, command, sharding, database);
   if ((partitions === 1 && isOnOnlyPartition(spec)) || spec.group === 'search')
     return atOwner(single(request, spec, command, partitionOf(slotAt(0), 1)));
+  if (isSwapdb(spec)) return crossSlot;
   const [slot] = slots;
   if (slot === undefined) return refusalWithoutKeys(spec, command.args);
   if (slots.every((other) => areTogether(other, slot, partitions)))
     return single(request, spec, command, partitionOf(slot, partitions));
-  if (spec.splits === undefined || isWhole === true) return crossSlot;
+  if (spec.splits === undefined || spec.kind === 'write' || isWhole === true) return crossSlot;
   const parts = split(command.args, slots, partitions);
   const form: Form = spec.splits === 'mget' ? { kind: 'values', count: slots.length } : { kind: 'sum' };
-  return { kind: 'split', request, write: spec.kind === 'write', form, parts };
+  return { kind: 'split', request, write: false, form, parts };
 }
 
 const slotsOfCommand = (
@@ -204,14 +188,15 @@ const lastKeyOf = ({ keys }: CommandSpec): number | undefined => keys[0]?.last;
 const single = (
   request: number,
   spec: CommandSpec,
-  command: Pick<Request, 'raw'>,
+  command: Pick<Request, 'raw'> & Partial<OnOneKey>,
   place: Partition,
-): Routed => ({
+): Single => ({
   kind: 'single',
   request,
   write: spec.kind === 'write',
   partition: place,
   bytes: command.raw,
+  key: command.key,
 });
 
 /** Routes a step of a transaction (`transact-args.ts`). */
@@ -262,7 +247,7 @@ export function routeScan(
 }
 
 /**
- * Routes `PIAZZA SNAPSHOT subcommand partition …`, unchanged, to the partition's owner
+ * Routes `PIAZZA SNAPSHOT subcommand partition name …`, unchanged, to the snapshot's slave or the partition's owner
  * (`slave/serving/backup/snapshots.ts`).
  */
 export function routeSnapshot(
@@ -272,5 +257,6 @@ export function routeSnapshot(
 ): Routed | Failure {
   const owned = partitionIn(args[3], partitions);
   if (owned instanceof Failure) return owned;
-  return { kind: 'snapshot', request, partition: owned, bytes: encodeCommand(args) };
+  const holder = holderIn(args[4]?.toString('latin1') ?? '');
+  return { kind: 'snapshot', request, partition: owned, holder, bytes: encodeCommand(args) };
 }

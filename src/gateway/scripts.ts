@@ -74,7 +74,7 @@ export interface Caller {
   /** The number of databases. */
   readonly databases?: number | undefined;
   readonly settings: TrialSettings;
-  /** If set, a script without declared keys begins at its first key's partition, behind the commands there (Y15). */
+  /** If set, a script without declared keys begins at its first key's partition, behind the commands there (Y1). */
   readonly maySpan?: boolean;
   /** Set for a script in `PIAZZA ONCE`, which must run at the owner even if it uses no key (O1). */
   readonly isNumbered: boolean;

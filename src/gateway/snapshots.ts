@@ -1,9 +1,9 @@
 /**
  * Sends the commands of a backup (`PIAZZA SNAPSHOT`), and requests for the parts of long replies, over the link for
- * large commands. A backup command goes to the owner of the partition that it names.
+ * large commands. A backup command goes to the slave that has its snapshot, so that a backup outlasts a handover.
+ * Without such a slave, it goes to the owner of the partition that it names.
  *
- * This way clients do not wait behind backup pages, and a backup does not wait behind writes. The latter matters when
- * slaves pause writes for a backup: on the normal link, the command that resumes writes would queue behind them.
+ * This way clients do not wait behind backup pages, and a backup does not wait behind writes.
  *
  * The order of these commands does not matter, so they bypass the per-partition queues (`lane.ts`). As a result the
  * gateway does not retry them: a refusal is passed on, and the backup client retries.
@@ -20,9 +20,20 @@ interface Question {
   readonly client: number;
   readonly deadline: Instant;
   readonly bytes: Buffer;
+  /** Whether it takes the link of ordinary commands, and so precedes those that are sent later. */
+  readonly isInLine?: boolean | undefined;
 }
 
-export function askOwner(state: State, partition: Partition, question: Question): void {
+interface Addressee {
+  readonly partition: Partition;
+  readonly holder?: SlaveId | undefined;
+}
+
+const isReachable = ({ view, links }: State, slave: SlaveId): boolean =>
+  links.get(largeLinkOf(slave))?.open === true && view?.slaves.get(slave)?.stage !== 'dead';
+
+export function askOwner(state: State, { partition, holder }: Addressee, question: Question): void {
+  if (holder !== undefined && isReachable(state, holder)) return askAside(state, holder, question);
   const owner = state.view && ownerOf(state.view, partition);
   const isLost = state.unavailable.has(partition);
   const refusal = isLost
@@ -40,7 +51,7 @@ export function askAside(
 ): void {
   const forward = newForward({ write: false, ...question }, undefined, undefined);
   state.live += 1;
-  const link = slave && state.links.get(largeLinkOf(slave));
+  const link = slave && state.links.get(question.isInLine === true ? slave : largeLinkOf(slave));
   if (link?.open === true) send(state, link, forward);
   else answer(state, forward, refusal);
 }

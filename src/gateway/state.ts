@@ -12,7 +12,7 @@
  * one command. The state machine emits that same object as its output (effect) when the command is answered, which
  * saves an allocation.
  *
- * This file only defines the state. It is changed by `lane.ts`, `readers.ts`, `merge.ts`, `dbsize.ts` and `gateway.ts`.
+ * This file only defines the state. It is changed by `lane.ts`, `readers.ts`, `merge.ts` and `gateway.ts`.
  */
 import { Deque } from '../common/util/deque.ts';
 import { type Brand, type Partition, partition, type SlaveId } from '../common/ids.ts';
@@ -20,7 +20,6 @@ import type { Reply } from '../common/reply.ts';
 import { type Instant, LONG_AGO } from '../common/time.ts';
 import type { View } from '../common/view.ts';
 import type { NamedText } from '../redis/frontend/scripting/script-cache.ts';
-import type { Job } from './transactions/job.ts';
 
 export interface Config {
   readonly partitions: number;
@@ -63,11 +62,11 @@ export const LARGE_BYTES = 256 * 1_024;
 /** The name of a slave's link for large commands. */
 export type LargeLink = Brand<string, 'LargeLink'>;
 
-/** The name of a slave's link for the steps of cross-partition transactions. */
-export type StepLink = Brand<string, 'StepLink'>;
+/** The name of a slave's link for batches, which is used while that slave is the conductor. */
+export type BatchLink = Brand<string, 'BatchLink'>;
 
 /** The name of a command link. A slave's normal link is named by the slave's id. */
-export type LinkName = SlaveId | LargeLink | StepLink;
+export type LinkName = SlaveId | LargeLink | BatchLink;
 
 /** The suffix of a `LargeLink`. It cannot collide with a slave id, since ids contain no spaces. */
 const LARGE = ' large';
@@ -76,11 +75,11 @@ export const largeLinkOf = (slave: SlaveId): LargeLink => `${slave}${LARGE}` as 
 
 export const isLargeLink = (name: LinkName): name is LargeLink => name.endsWith(LARGE);
 
-const STEPS = ' steps';
+const BATCHES = ' batches';
 
-export const stepLinkOf = (slave: SlaveId): StepLink => `${slave}${STEPS}` as StepLink; // Made only here.
+export const batchLinkOf = (slave: SlaveId): BatchLink => `${slave}${BATCHES}` as BatchLink; // Made only here.
 
-export const isStepLink = (name: LinkName): name is StepLink => name.endsWith(STEPS);
+export const isBatchLink = (name: LinkName): name is BatchLink => name.endsWith(BATCHES);
 
 export function slaveOf(link: LinkName): SlaveId {
   const end = link.indexOf(' ');
@@ -92,6 +91,12 @@ export function slaveOf(link: LinkName): SlaveId {
  * partitions.
  */
 export const READERS_MAX = 500_000;
+
+/**
+ * How a connection's wave keeps track of a command in the lanes (Y1). A `counted` one is only counted. A `kept` one is given
+ * back if it strays, or follows one of its client that has.
+ */
+export type InWave = 'counted' | 'kept' | undefined;
 
 /**
  * A pending command: a client's command, a part of a split command, or the gateway's own. Once it is answered, the same
@@ -112,7 +117,7 @@ export interface Forward {
    * Reads have NOT_NUMBERED, and so has a WATCH, which must not be resent if it may have reached the slave.
    */
   number: number;
-  /** Undefined for commands that belong to no partition, such as DBSIZE. */
+  /** Undefined for commands that belong to no partition. */
   readonly lane: Lane | undefined;
   /** The split command that this command is a part of, if any. */
   readonly merge: Merge | undefined;
@@ -126,8 +131,7 @@ export interface Forward {
   bytes: Buffer;
   /** The scripts that the command refers to. */
   scripts: readonly NamedText[];
-  /** The command as a cross-partition transaction, if it may turn out to need one (Y15). */
-  readonly job: Job | undefined;
+  readonly inWave: InWave;
   /** The reply on a timeout: the last refusal, or UNCERTAIN once the command may have taken effect (E9). */
   refusal: Buffer | undefined;
   /** The first slave whose link broke while this command was in flight. */
@@ -151,10 +155,6 @@ export interface Forward {
 export type Form =
   | { readonly kind: 'values'; readonly count: number }
   | { readonly kind: 'sum' }
-  /** The sum of all owners' key counts. `moves` is the value of `State.moves` when they were asked. */
-  | { readonly kind: 'dbsize'; readonly database: number; readonly moves: number }
-  /** The sum of each partition's key count for this database. */
-  | { readonly kind: 'counts'; readonly database: number }
   | { readonly kind: 'page'; readonly partition: number; readonly partitions: number };
 
 /** Whether the command is part of a scan of all partitions. Such a scan must not miss any key. */
@@ -172,9 +172,8 @@ export interface Merge {
   readonly values: (Buffer | undefined)[];
   sum: number;
   page: Buffer | undefined;
-  /** The error of the first part that failed, and of the first whose outcome is unknown. */
+  /** The error of the first part that failed. */
   failed: Buffer | undefined;
-  uncertain: Buffer | undefined;
 }
 
 /** The commands of one partition from all clients, in the order in which they arrived. */
@@ -212,12 +211,12 @@ export interface Lane {
   epoch: number;
   /** No live slave has all data of the partition, so waiting is useless. */
   lost: boolean;
-  /** The command that has become a cross-partition transaction. The lane stays blocked until that ends (Y15). */
-  heldBy: Forward | undefined;
   /** Whether blocked clients have ever waited at the partition's owner. */
   hasWaits: boolean;
   /** A command was refused since the lane was last opened. */
   refused: boolean;
+  /** Whether the lane's last refusal was for a command that has strayed, so that the others need no pause. */
+  hasDiverted: boolean;
   /** The time and the epoch at which the lane's writes began to get NOREPLICAS. */
   shortage: { readonly since: Instant; readonly epoch: number } | undefined;
   /** The number of pauses in a row, which sets the length of the pause after the next refusal. */
@@ -317,6 +316,8 @@ export interface State {
   readersCount: number;
   /** Blocked lanes with commands in flight or queued. An idle lane may stay here until the next tick. */
   readonly troubled: Set<Lane>;
+  /** The clients whose commands are given back, because one of them has strayed (Y1). */
+  readonly diverted: Set<number>;
   /** Each client's unanswered blocking command, by client id. */
   readonly waits: Map<number, Forward>;
   /**
@@ -325,8 +326,6 @@ export interface State {
   readonly untold: Set<Lane>;
   untoldBytes: number;
   tellAt: Instant | undefined;
-  /** The number of view updates that have changed the owner of some partition. */
-  moves: number;
   /** The number of unanswered commands. Each part counts as one. */
   live: number;
   /** The earliest time at which a command, or a read at a follower, may be overdue. */
@@ -362,11 +361,11 @@ export function newState(config: Config): State {
     readers: new Map(),
     readersCount: 0,
     troubled: new Set(),
+    diverted: new Set(),
     waits: new Map(),
     untold: new Set(),
     untoldBytes: 0,
     tellAt: undefined,
-    moves: 0,
     live: 0,
     deadlineAt: undefined,
     slackMs: 0,
@@ -394,9 +393,9 @@ const newLane = (place: Partition): Lane => ({
   waiting: new Deque(),
   epoch: 0,
   lost: false,
-  heldBy: undefined,
   hasWaits: false,
   refused: false,
+  hasDiverted: false,
   shortage: undefined,
   pauses: 0,
   drainingAt: LONG_AGO,
@@ -416,6 +415,9 @@ export const newLink = <Sent, Name>(slave: Name): Link<Sent, Name> => ({
   isDoubted: false,
 });
 
+/** The client id of the batches and checks that serve all clients. */
+export const OWN_REQUESTS = -3;
+
 /** The `Forward.number` of a read or a WATCH. */
 export const NOT_NUMBERED = -1;
 
@@ -433,7 +435,7 @@ interface ForwardSpec {
   readonly deadline: Instant;
   readonly bytes: Buffer;
   readonly scripts?: readonly NamedText[] | undefined;
-  readonly job?: Job | undefined;
+  readonly inWave?: InWave;
 }
 
 export const NO_SCRIPTS: readonly NamedText[] = [];
@@ -454,7 +456,7 @@ export function newForward(spec: ForwardSpec, lane: Lane | undefined, merge: Mer
     deadline: spec.deadline,
     bytes: spec.bytes,
     scripts: spec.scripts ?? NO_SCRIPTS,
-    job: spec.job,
+    inWave: spec.inWave,
     refusal: undefined,
     lostAt: undefined,
     isAbandoned: false,

@@ -21,15 +21,14 @@ import { earlier, type Forward, type Link, type State } from './state.ts';
 /** The minimum time between two scans, so that a burst of deadlines costs one scan instead of a thousand. */
 export const DEADLINE_GRAIN_MS = 10;
 
-/** A slave repeats its reports of orphans (Y7) even if no command reaches it, so they must not postpone timeouts. */
+/** A slave repeats its requests for the catalog even if no command reaches it, so they must not postpone timeouts. */
 export function noteSignOfLife(link: Link, received: readonly Buffer[], now: Instant): void {
   if (received.length > 0 && received.every(isPeriodicNotice)) return;
   link.heardAt = now;
   link.isDoubted = false;
 }
 
-const isPeriodicNotice = (raw: Buffer): boolean =>
-  isNotice(raw) && ['orphans', 'catalog'].includes(decodeNotice(raw)?.kind ?? '');
+const isPeriodicNotice = (raw: Buffer): boolean => isNotice(raw) && decodeNotice(raw)?.kind === 'catalog';
 
 export function expireOverdue(state: State, now: Instant): void {
   // Read links come first, because reads that time out at a follower are moved to the queues that are checked below.

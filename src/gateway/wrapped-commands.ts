@@ -5,19 +5,16 @@
 import { encodeSpans, rounded, tracedIn } from '../common/message/trace.ts';
 import { Failure, type Reply } from '../common/reply.ts';
 import type { Clock } from '../common/runner.ts';
-import { crossSlot } from '../redis/resp/errors.ts';
 import { spansWhenNumbered, numberedWriteIn } from '../redis/commands/piazza/once.ts';
 import { tracedSpecOf } from '../redis/commands/piazza/traced.ts';
 import type { Queued } from '../redis/frontend/transactions/transaction.ts';
 import { isForGateway } from '../redis/search/steps.ts';
 import { type TicketWrapper, completed, numbered } from './commands/tickets.ts';
-import type { Job } from './transactions/job.ts';
+import type { Work } from './waves/work.ts';
 
 export interface PassingOn {
-  /** The error to return if the command would have to be split. */
-  readonly split: Failure;
-  /** The command's form as a cross-partition transaction; undefined if it cannot be one. */
-  readonly form: Job['form'] | undefined;
+  /** The command's form in a job; undefined for a numbered write, which cannot be part of one. */
+  readonly form: Work['form'] | undefined;
   /** Changes the slave's reply. */
   readonly wrap: TicketWrapper;
 }
@@ -34,7 +31,6 @@ export function tracedCommandIn(args: readonly Buffer[], clock: Clock): Carried 
   const finish = (reply: Reply): Reply => withOurs(reply, rounded(clock.now() - since));
   return {
     command: { spec, args },
-    split: crossSlot,
     form: 'traced',
     wrap: (ticket) => completed(finish, ticket),
   };
@@ -47,7 +43,6 @@ export function numberedCommandIn(args: readonly Buffer[], partitions: number): 
   if (partitions > 1 && isForGateway(write.spec, write.args)) return spansWhenNumbered;
   return {
     command: { spec: write.spec, args: write.args },
-    split: spansWhenNumbered,
     form: undefined,
     wrap: numbered,
   };

@@ -7,7 +7,7 @@ import type { Key, Partition, Slot } from '../common/ids.ts';
 import type { Reply } from '../common/reply.ts';
 import type { Once, Sender } from './log/dedup-table.ts';
 import { slotsOf } from '../common/slot.ts';
-import type { Write } from '../redis/keyspace/write-set.ts';
+import type { Write, WriteSet } from '../redis/keyspace/write-set.ts';
 import type { View } from '../common/view.ts';
 import type { Waiter } from './owner-state/waiters.ts';
 import type { Trace } from './replication/tracing.ts';
@@ -15,6 +15,17 @@ import type { Instant, Stamp } from '../common/time.ts';
 
 /** A read of a whole partition, such as a scan, at the given time. */
 export type Look = (time: Time) => Reply;
+
+/**
+ * A step of a round that writes nothing (Y3). `read` sees all uncommitted writes. `hold` follows once the expired keys
+ * that it has found are removed, and `look` gives the reply once all of that is committed.
+ */
+export interface HoldingStep {
+  readonly kind: 'step';
+  read(writeSet: WriteSet): void;
+  hold(): void;
+  readonly look: Look;
+}
 
 export interface KeyLocation {
   readonly partition: Partition;
@@ -42,7 +53,7 @@ export interface ClientCommand extends KeyLocation {
   readonly isNoTouch?: boolean | undefined;
   /** The tag that identifies the command in change notifications (M10). */
   readonly mark?: Mark | undefined;
-  readonly run: Run | { readonly kind: 'look'; readonly look: Look };
+  readonly run: Run | { readonly kind: 'look'; readonly look: Look } | HoldingStep;
   /** Whether a gateway has sent the command, and sends it again after a refusal. */
   readonly isFromGateway?: boolean | undefined;
   /** Whether the command may need more disk space. */
@@ -109,10 +120,13 @@ export const partitionWrite = (
   grows: false,
 });
 
-/** Whether the command's sender can run it over several partitions if it turns out to need them (Y15). */
+/** Whether the command's sender can run it over several partitions if it turns out to need them (Y1). */
 export const maySpan = ({ isFromGateway }: Pick<ClientCommand, 'isFromGateway'>, run: Run): boolean =>
   isFromGateway === true && run.step === undefined && (run.kind === 'read' || run.isLocal !== true);
 
-/** Whether the request ends an attempt of a cross-partition transaction, which no limit may stop (Y11). */
+export const isOfRound = ({ run }: Pick<ClientCommand, 'run'>): boolean =>
+  run.kind === 'step' || (run.kind === 'write' && run.step !== undefined);
+
+/** Whether the request decides or finishes a round, which no limit may stop (Y5). */
 export const isSettling = ({ run }: Pick<ClientCommand, 'run'>): boolean =>
   run.kind === 'write' && run.step === 'settles';

@@ -5,7 +5,7 @@
 import { LaterFormat } from '../common/store/sealed.ts';
 
 /** A new kind of log entry or record raises this number, and the protocol's with it. */
-export const FORMAT = 16;
+export const FORMAT = 17;
 
 /**
  * `format` is undefined in records that predate format versions. Such records count as format 1.

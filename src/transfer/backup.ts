@@ -1,10 +1,10 @@
 /**
  * Writes an online backup as a Redis dump: all keys, search indexes, functions and users.
  *
- * Each partition is a snapshot taken during the backup, and includes every write acknowledged before the backup began
- * (docs/guarantees.md). With `isExact`, all snapshots are from the same instant. The file gets its final name only when
- * it is complete. A backup fails on a lost partition unless --without-lost is given, and on damaged data unless
- * --salvage is given.
+ * A backup is of one instant, and includes every write acknowledged before it began (docs/guarantees.md). Only with
+ * lost or damaged partitions is each of the others of its own instant. The file gets its final name only when it is
+ * complete. A backup fails on a lost partition unless --without-lost is given, and on damaged data unless --salvage is
+ * given.
  */
 import { randomBytes } from 'node:crypto';
 
@@ -16,20 +16,19 @@ import { usersField } from './cluster/dumped-users.ts';
 import type { Context } from './context.ts';
 import { BackupOutput, type Made } from './files/backup-output.ts';
 import { leftOut, type WithOmissions } from './omission.ts';
-import { pour } from './pipeline.ts';
+import { pour, type RecordBatch } from './pipeline.ts';
 import { ProgressBar } from './progress.ts';
 import { JointSnapshots } from './snapshot/joint-snapshots.ts';
 import { LostPartitions } from './snapshot/lost-partitions.ts';
-import { checkRestart, TornSnapshot } from './snapshot/snapshot-pages.ts';
+import { changedOwner, checkRestart, TornSnapshot } from './snapshot/snapshot-pages.ts';
 import { reportDone, SnapshotCommands } from './snapshot/snapshot-commands.ts';
-import { type SnapshotPlan, ClusterSnapshots } from './snapshot/snapshots.ts';
-import { MAY_BE_TORN, needsBarrier, usesTransactions } from './snapshot/participation.ts';
+import { type SnapshotPlan, ClusterSnapshots, TRIES } from './snapshot/snapshots.ts';
+import { NOT_ONE_INSTANT } from './snapshot/cut.ts';
 
 /** The version of Redis whose commands Piazza has. */
 const REDIS_VERSION = '7.0.0';
 
 export interface BackupOptions {
-  readonly isExact: boolean;
   /**
    * `mayMiss` allows skipping lost partitions. `maySalvage` allows saving only the intact keys of damaged partitions.
    */
@@ -43,7 +42,6 @@ export interface BackupOptions {
 }
 
 export const WITHOUT_USERS: BackupOptions = {
-  isExact: false,
   mayMiss: false,
   maySalvage: false,
   hasUsers: false,
@@ -72,9 +70,7 @@ export async function saveDump(context: Context, path: string, options: BackupOp
   const made = await make(context, path, lost, { ...options, salvaged: damaged });
   const salvaged = damaged?.size ?? 0;
   const lacks = [...(lost.count > 0 ? [lost.text] : []), ...(salvaged > 0 ? [salvagedText(salvaged)] : [])];
-  if (options.maySalvage && (await usesTransactions(context, new SnapshotCommands(context, 0))))
-    lacks.push(`with --salvage, the backup ${MAY_BE_TORN}`);
-  return { ...made, lost, salvaged, omissions: [...made.omissions, ...lacks.map(leftOut)] };
+  return { ...made, lost, salvaged, omissions: [...lacks.map(leftOut), ...made.omissions] };
 }
 
 const salvagedText = (partitions: number): string =>
@@ -90,7 +86,6 @@ async function make(
   const total = await totalOf(context);
   const { partitions } = await context.cluster.ring(context.call);
   const { fields, libraries, omissions } = await settingsOf(context, options);
-  let isJoint = options.isExact;
   for (let tries = 1; ; tries += 1) {
     lost.forget();
     options.salvaged?.clear();
@@ -102,11 +97,6 @@ async function make(
       commands,
       salvaged: options.salvaged,
     };
-    // A damaged slave stores no checkpoint, so it cannot take its snapshot together with the others.
-    isJoint ||= !options.maySalvage && (await usesTransactions(context, commands));
-    const snapshots = isJoint
-      ? new JointSnapshots(context, plan, options.isExact)
-      : new ClusterSnapshots(context, plan);
     const about = { ...aboutOf(context.world.wallMs(), partitions), ...fields };
     const sink = await context.world.openSink(path, true);
     try {
@@ -117,19 +107,34 @@ async function make(
         options.family,
       );
       const progress = new ProgressBar('backup', context.world);
-      await pour(snapshots.records(), output, { progress, total }).finally(() => output.close());
+      await pour(recordsOf(context, plan), output, { progress, total }).finally(() => output.close());
       const made = await output.end();
       await sink.finish();
-      return { ...made, omissions };
+      const isCut = partitions === 1 || (lost.count === 0 && !options.maySalvage);
+      return {
+        ...made,
+        omissions: isCut ? omissions : [leftOut(`the backup ${NOT_ONE_INSTANT}`), ...omissions],
+      };
     } catch (error) {
       await sink.abandon();
-      isJoint ||= needsBarrier(error);
-      const mayBeginAnew =
-        error instanceof TornSnapshot || needsBarrier(error) || (await lost.isBehind(error, partitions));
-      if (!mayBeginAnew) throw error;
-      checkRestart(error, sink, tries);
+      if (!(await lost.isBehind(error, partitions))) throw error;
+      checkRestart(sink, tries);
     }
   }
+}
+
+/** If a snapshot of a cut is lost, all records are taken back, which even a pipe allows while they are held. */
+async function* recordsOf(context: Context, plan: SnapshotPlan): AsyncGenerator<RecordBatch, void> {
+  if (plan.partitions === 1 || plan.salvaged !== undefined)
+    return yield* new ClusterSnapshots(context, plan).records();
+  for (let tries = 1; tries <= TRIES; tries += 1)
+    try {
+      return yield* new JointSnapshots(context, plan).records();
+    } catch (error) {
+      if (!(error instanceof TornSnapshot)) throw error;
+      yield 'torn';
+    }
+  throw changedOwner();
 }
 
 /** The users and the functions, as far as they are wanted and may be read. */

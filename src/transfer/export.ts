@@ -1,9 +1,9 @@
 /**
  * Writes every library of functions, every search index and every key as NDJSON.
  *
- * The file appears under its name when it is complete. It is not a snapshot of one instant: each key is as it was at
- * some moment during the export. While a partition is lost, an export fails. In a ring with cross-partition
- * transactions, an export takes its snapshots like a backup (Y9), and starts over if it loses one.
+ * The file appears under its name when it is complete. While a partition is lost, an export fails. An export is of one
+ * instant, like a backup. If it loses a snapshot, that of a ring starts over, and that of a single partition goes on
+ * after its last key.
  */
 import { randomBytes } from 'node:crypto';
 
@@ -21,7 +21,6 @@ import { SnapshotCommands } from './snapshot/snapshot-commands.ts';
 import { ClusterSnapshots } from './snapshot/snapshots.ts';
 import { catalogOf } from './indexes/loading.ts';
 import { JointSnapshots } from './snapshot/joint-snapshots.ts';
-import { needsBarrier, usesTransactions } from './snapshot/participation.ts';
 import { checkRestart, TornSnapshot } from './snapshot/snapshot-pages.ts';
 
 /** Keys per request. The server returns fewer if the values are large. */
@@ -46,7 +45,6 @@ export interface Export extends WithOmissions {
 /** One try of an export. Its readers add to `omissions`. */
 interface Reading extends ExportOptions {
   readonly commands: SnapshotCommands;
-  readonly isRetry: boolean;
   readonly omissions: Omission[];
 }
 
@@ -61,7 +59,7 @@ export async function exportKeys(context: Context, path: string, options: Export
       const output = new ExportOutput(sink, () => commands.renew());
       const omissions = [...libraries.omissions];
       await output.begin(libraries.texts);
-      await pour(recordsOf(context, { ...options, commands, isRetry: tries > 1, omissions }), output, {
+      await pour(recordsOf(context, { ...options, commands, omissions }), output, {
         progress: new ProgressBar('export', context.world),
         total,
       });
@@ -70,8 +68,8 @@ export async function exportKeys(context: Context, path: string, options: Export
       return { keys: output.keys, omissions };
     } catch (error) {
       await sink.abandon();
-      if (!(error instanceof TornSnapshot) && !needsBarrier(error)) throw error;
-      checkRestart(error, sink, tries);
+      if (!(error instanceof TornSnapshot)) throw error;
+      checkRestart(sink, tries);
     }
   }
 }
@@ -81,17 +79,15 @@ export async function exportKeys(context: Context, path: string, options: Export
  * full disk.
  */
 async function* recordsOf(context: Context, reading: Reading): AsyncGenerator<RecordBatch> {
-  const { commands, isRetry, hasIndexes } = reading;
+  const { commands, hasIndexes } = reading;
   let hasBegun = false;
-  let isJoint = isRetry;
+  let isJoint = false;
   try {
     const { partitions } = await context.cluster.ring(context.call);
     const lost = new LostPartitions(context);
     const plan = { backup: randomBytes(8).toString('hex'), partitions, lost, commands, resumes: true };
-    isJoint ||= await usesTransactions(context, commands);
-    const snapshots = isJoint
-      ? new JointSnapshots(context, plan, false)
-      : new ClusterSnapshots(context, plan);
+    isJoint = partitions > 1;
+    const snapshots = isJoint ? new JointSnapshots(context, plan) : new ClusterSnapshots(context, plan);
     for await (const found of snapshots.records()) {
       hasBegun = true;
       if (hasIndexes || !isCatalog(found)) yield found;
@@ -109,10 +105,7 @@ const isCatalog = (found: RecordBatch): boolean => typeof found === 'object' && 
 
 /** A scan can tear a transaction, so it does not replace joint snapshots that may succeed later. */
 const allowsScan = (error: unknown, isJoint: boolean): error is RefusedError =>
-  error instanceof RefusedError &&
-  error.code !== 'CLUSTERDOWN' &&
-  !needsBarrier(error) &&
-  !(isJoint && error.code === 'TRYAGAIN');
+  error instanceof RefusedError && error.code !== 'CLUSTERDOWN' && !(isJoint && error.code === 'TRYAGAIN');
 
 async function* insteadOfSnapshots(
   context: Context,

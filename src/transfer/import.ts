@@ -183,7 +183,7 @@ class Importer {
     }
     this.#taken += Number(isEnd);
     for (const record of records)
-      if (!(await this.#loader.put({ ...record, line: this.#line }))) return false;
+      if (!(await this.#loader.put({ line: this.#line, ...record }))) return false;
     return true;
   }
 

@@ -16,9 +16,7 @@ const LOADERS = 4;
 const BUILD_MS_MAX = 3_600_000;
 const IDLE_LOOK_MS = 250;
 const IDLE_LOOKS_MAX = 40;
-/** Longer than the pause between two saves of an index, which grows with its documents. */
 const CALM_SECONDS = 20;
-const CALM_SECONDS_A_DOCUMENT = 120e-6;
 const MINUS = 0x2d;
 
 function checked(reply: Buffer): Buffer {
@@ -90,11 +88,10 @@ export class Side {
   }
 
   /** Waits until Piazza's cache of indexes is at rest: no graph is being built, and no file has changed for a while. */
-  async untilSaved(documents = 0): Promise<void> {
+  async untilSaved(): Promise<void> {
     const folder = join(this.server.dir, 'piazza-server/slave/indexes');
     const filesOf = (): string => (existsSync(folder) ? readdirSync(folder).join() : '');
-    const seconds = Math.max(CALM_SECONDS, CALM_SECONDS_A_DOCUMENT * documents);
-    for (let calm = 0; calm < seconds;) {
+    for (let calm = 0; calm < CALM_SECONDS;) {
       const [files, before] = [filesOf(), await this.processorMs()];
       await pause(1_000);
       calm = files !== '' && files === filesOf() && (await this.processorMs()) - before < 200 ? calm + 1 : 0;

@@ -138,7 +138,7 @@ async function load(
 async function restart(side: Side, index: string): Promise<void> {
   const row = `${index}: start`;
   if (side.server === undefined || !isChosen(row)) return;
-  await side.untilSaved(DOCUMENTS);
+  await side.untilSaved();
   await side.server.kill();
   const began = performance.now();
   const seconds = (): number => (performance.now() - began) / 1_000;

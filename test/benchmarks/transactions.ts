@@ -1,19 +1,19 @@
 /**
- * What it costs at a ring's gateway to use keys of different partitions together.
+ * What it costs at a ring's gateways to use keys of different partitions together, and to keep a pipeline's order.
  *
- *   npm run bench -- transactions [--rounds 5] [--seconds 2] [--warming-seconds 15] [--only MULTI|MGET|BullMQ]
+ *   npm run bench -- transactions [--rounds 5] [--seconds 2] [--warming-seconds 15] [--only 'MSET|BullMQ']
  *
  * Each work takes turns with its baseline. The ratio of their rates is taken within each round, and processor times cover
  * all servers of the ring.
  */
 import { parseArgs } from 'node:util';
 
-import { Connection, valuesIn } from '../comparison/connection.ts';
 import { times } from '../comparison/dice.ts';
-import type { Command } from '../comparison/scene.ts';
 import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
-import { buildOf, PRESENT_BUILD, useBuild } from '../support/processes/earlier-builds.ts';
+import { buildOf, PRESENT_BUILD, RELEASE_0_5, useBuild } from '../support/processes/earlier-builds.ts';
+import { removeAll, startPiazzaServers } from '../support/processes/piazza-servers.ts';
 import { processorMsOf } from '../support/processes/processor-time.ts';
+import { type Done, runRoundTrips, type Step, step, type Target } from './application-clients.ts';
 import { runJobs } from './everyday-works.ts';
 import { fill } from './filling.ts';
 import { machineFacts, progress, publish, spreadOf, table } from './report.ts';
@@ -28,148 +28,203 @@ const { values } = parseArgs({
   },
 });
 
-/** The last commit whose `MGET` reads each partition at a moment of its own. */
-const BEFORE = { commit: '49010418' };
-
 const SLAVES = 3;
 const CLIENTS = 50;
+const PIPELINE = 16;
 const KEYS = 10_000;
 const VALUE = 'x'.repeat(64);
+const LIST_LENGTHS = { short: 100, long: 1_000_000 };
 
 /** A queue gets so many jobs for each second that a turn should take. */
 const JOBS_A_SECOND = 400;
 
-interface Side {
-  readonly ring: ClusterProcesses;
-  run(port: number, ms: number): Promise<{ readonly count: number; readonly perSecond: number }>;
+interface Ring {
+  readonly gateways: readonly Target[];
+  readonly pids: readonly number[];
+  end(): Promise<void>;
 }
 
-interface Contest {
-  readonly name: string;
-  /** The least ratio that is aimed at. */
-  readonly aim: number;
-  /** The work, and its baseline. */
-  readonly sides: readonly [Side, Side];
+async function withOneGateway(build: string, coordination: readonly string[] = []): Promise<Ring> {
+  useBuild(build);
+  const ring = await ClusterProcesses.start({ slaves: SLAVES, coordination });
+  return {
+    gateways: [{ host: HOST, port: ring.ports.port }],
+    pids: [ring.coordination, ...ring.ids.map((id) => ring.slave(id))].map(({ pid }) => pid),
+    end: () => ring.end(),
+  };
 }
 
-interface Measured {
-  readonly perSecond: number;
-  readonly microsEach: number;
+async function withThreeGateways(build: string): Promise<Ring> {
+  useBuild(build);
+  const servers = await startPiazzaServers(SLAVES, ['--partitions', '16']);
+  return {
+    gateways: servers.map(({ host, port }) => ({ host, port })),
+    pids: servers.map(({ program }) => program.pid),
+    end: () => removeAll(servers),
+  };
 }
+
+const RINGS = {
+  present: () => withOneGateway(PRESENT_BUILD),
+  unordered: () => withOneGateway(PRESENT_BUILD, ['--pipeline-order', 'partition']),
+  released: async () => withOneGateway(await buildOf(RELEASE_0_5)),
+  threePresent: () => withThreeGateways(PRESENT_BUILD),
+  threeReleased: async () => withThreeGateways(await buildOf(RELEASE_0_5)),
+};
+
+type RingName = keyof typeof RINGS;
+
+interface Work {
+  /** The commands that write its data. */
+  readonly data?: () => readonly (readonly string[])[];
+  run(gateways: readonly Target[], ms: number): Promise<Done>;
+}
+
+type Side = readonly [RingName, Work];
+
+const OK = /^\+OK/;
+const BULK = /^\$\d/;
 
 const anyKey = (): string => `key:${Math.floor(Math.random() * KEYS)}`;
+const keys = (): readonly (readonly string[])[] => times(KEYS, (number) => ['SET', `key:${number}`, VALUE]);
 
-const multi = (...keys: Command): readonly Command[] => [
-  ['MULTI'],
-  ...keys.map((key) => ['SET', key, VALUE]),
-  ['EXEC'],
-];
+/** Each client sends the next request when it has the replies to the last. The gateways share the clients. */
+const requesting = (
+  next: () => readonly Step[],
+  { clients = CLIENTS, operations = 1, data = keys } = {},
+): Work => ({
+  data,
+  async run(gateways, ms) {
+    const load = { clients: Math.ceil(clients / gateways.length), operations, next };
+    const all = await Promise.all(gateways.map((at) => runRoundTrips(at, load, ms)));
+    const sumOf = (figure: keyof Done): number => all.reduce((sum, done) => sum + done[figure], 0);
+    return { count: sumOf('count'), perSecond: sumOf('perSecond') };
+  },
+});
 
-async function send(connection: Connection, commands: readonly Command[]): Promise<void> {
-  const error = (await connection.pipeline(commands)).flatMap(valuesIn).find((value) => /^[-_]/.test(value));
-  if (error !== undefined) throw new Error(`${commands[0][0]} was answered with ${error}`);
-}
+const pipelining = (command: () => Step, clients = CLIENTS): Work =>
+  requesting(() => times(PIPELINE, command), { clients, operations: PIPELINE });
 
-/** Each client sends the next request when it has the replies to the last. */
-const requesting =
-  (request: () => readonly Command[]): Side['run'] =>
-  async (port, ms) => {
-    const connections = await Promise.all(times(CLIENTS, () => Connection.to(port)));
-    const began = performance.now();
-    const seconds = (): number => (performance.now() - began) / 1_000;
-    let count = 0;
-    const work = async (connection: Connection): Promise<void> => {
-      for (; seconds() < ms / 1_000; count += 1) await send(connection, request());
-      connection.close();
-    };
-    await Promise.all(connections.map(work));
-    return { count, perSecond: count / seconds() };
-  };
+const counting = (counters: () => readonly string[]): Work =>
+  requesting(() => [
+    step(OK, 'MULTI'),
+    ...counters().map((key) => step(/^\+QUEUED/, 'INCR', key)),
+    step(/^\*2\r\n:\d+\r\n:/, 'EXEC'),
+  ]);
 
-const queueing =
-  (prefix: string): Side['run'] =>
-  async (port, ms) => {
-    const count = Math.max(CLIENTS, Math.ceil((JOBS_A_SECOND * ms) / 1_000));
-    return { count, ...(await runJobs({ connection: { host: HOST, port }, prefix }, count, CLIENTS)) };
-  };
-
-function contestsOf(ring: ClusterProcesses, earlier: ClusterProcesses): readonly Contest[] {
-  const mget = requesting(() => [['MGET', ...times(100, anyKey)]]);
-  const tagged = (key: string): readonly Command[] => multi(key, `{${key}}`);
-  return [
-    {
-      name: 'MULTI of any two keys; of two with one tag',
-      aim: 1 / 3,
-      sides: [
-        { ring, run: requesting(() => multi(anyKey(), anyKey())) },
-        { ring, run: requesting(() => tagged(anyKey())) },
-      ],
-    },
-    {
-      name: `MGET of 100 keys; at ${BEFORE.commit}`,
-      aim: 1,
-      sides: [
-        { ring, run: mget },
-        { ring: earlier, run: mget },
-      ],
-    },
-    {
-      name: 'BullMQ by the rule; by a tag',
-      aim: 1,
-      sides: [
-        { ring, run: queueing('bull') },
-        { ring, run: queueing('{bull}') },
-      ],
-    },
+/** One client moves an element there and back, between two lists of different partitions. */
+function moving(length: number): Work {
+  const [one, other] = [`{a}${length}`, `{b}${length}`];
+  const pushes = (key: string) => times(length / 100, () => ['RPUSH', key, ...times(100, String)]);
+  let moves = 0;
+  const next = () => [
+    step(BULK, 'LMOVE', ...((moves += 1) % 2 ? [one, other] : [other, one]), 'LEFT', 'RIGHT'),
   ];
+  return requesting(next, { clients: 1, data: () => [one, other].flatMap(pushes) });
 }
 
-async function measure({ ring, run }: Side): Promise<Measured> {
-  const programs = [ring.coordination, ...ring.ids.map((id) => ring.slave(id))];
-  const usedMs = (): number => programs.reduce((sum, { pid }) => sum + processorMsOf(pid), 0);
+const queueing = (prefix: string): Work => ({
+  async run([connection], ms) {
+    const count = Math.max(CLIENTS, Math.ceil((JOBS_A_SECOND * ms) / 1_000));
+    return { count, ...(await runJobs({ connection, prefix }, count, CLIENTS)) };
+  },
+});
+
+const mset = requesting(() => [step(OK, 'MSET', ...times(10, anyKey).flatMap((key) => [key, VALUE]))]);
+const multi = counting(() => times(2, () => `count:${anyKey()}`));
+const hot = counting(() => ['a', 'b']);
+const set = (): Step => step(OK, 'SET', anyKey(), VALUE);
+const [sets, ownSets] = [pipelining(set), pipelining(set, 1)];
+const gets = pipelining(() => step(BULK, 'GET', anyKey()));
+
+/** By name: the work, and its baseline. */
+const CONTESTS: Record<string, readonly [Side, Side]> = {
+  'MSET of ten keys; at 0.5.0': [
+    ['present', mset],
+    ['released', mset],
+  ],
+  'MULTI of two keys; at 0.5.0': [
+    ['present', multi],
+    ['released', multi],
+  ],
+  'MULTI of two hot keys, three gateways; at 0.5.0': [
+    ['threePresent', hot],
+    ['threeReleased', hot],
+  ],
+  'SET, pipelined; at 0.5.0': [
+    ['present', sets],
+    ['released', sets],
+  ],
+  'GET, pipelined; at 0.5.0': [
+    ['present', gets],
+    ['released', gets],
+  ],
+  'SET, pipelined; unordered': [
+    ['present', sets],
+    ['unordered', sets],
+  ],
+  'GET, pipelined; unordered': [
+    ['present', gets],
+    ['unordered', gets],
+  ],
+  'SET, pipelined, one client; unordered': [
+    ['present', ownSets],
+    ['unordered', ownSets],
+  ],
+  'LMOVE among a million; among a hundred': [
+    ['present', moving(LIST_LENGTHS.long)],
+    ['present', moving(LIST_LENGTHS.short)],
+  ],
+  'BullMQ without a rule; with one': [
+    ['present', queueing('jobs')],
+    ['present', queueing('bull')],
+  ],
+};
+
+const rings = new Map<RingName, Ring>();
+
+async function measure([name, work]: Side) {
+  const { gateways, pids } = rings.get(name);
+  const usedMs = (): number => pids.reduce((sum, pid) => sum + processorMsOf(pid), 0);
   const before = usedMs();
-  const { count, perSecond } = await run(ring.ports.port, 1_000 * Number(values.seconds));
+  const { count, perSecond } = await work.run(gateways, 1_000 * Number(values.seconds));
   return { perSecond, microsEach: (1_000 * (usedMs() - before)) / count };
 }
 
-async function rowOf({ name, aim, sides }: Contest): Promise<readonly string[]> {
-  const rounds: Measured[][] = [];
+async function rowOf(name: string, sides: readonly Side[]): Promise<readonly string[]> {
+  const rounds = [];
   for (let round = 0; round < Number(values.rounds); round += 1) {
-    const both: Measured[] = [];
+    const both = [];
     for (const at of round % 2 === 0 ? [0, 1] : [1, 0]) both[at] = await measure(sides[at]);
     progress(`${name}: ${both.map(({ perSecond }) => `${perSecond.toFixed(0)}/s`).join('; ')}`);
     rounds.push(both);
   }
-  const medians = (figure: keyof Measured): string =>
+  const medians = (figure: string): string =>
     sides.map((_, at) => spreadOf(rounds.map((both) => both[at][figure])).median.toFixed(0)).join('; ');
   const { median, min, max } = spreadOf(
     rounds.map(([work, baseline]) => work.perSecond / baseline.perSecond),
   );
   const ratio = `${median.toFixed(2)} (${min.toFixed(2)} to ${max.toFixed(2)})`;
-  return [name, medians('perSecond'), ratio, aim.toFixed(2), medians('microsEach')];
+  return [name, medians('perSecond'), ratio, medians('microsEach')];
 }
 
-/** Writes the keys, and warms the ring up with its sides of the contests. */
-async function prepare(ring: ClusterProcesses, contests: readonly Contest[]): Promise<void> {
-  const { port } = ring.ports;
-  const writes = times(KEYS, (number) => ['SET', `key:${number}`, VALUE]);
-  await fill({ host: HOST, port }, writes);
-  const own = contests.flatMap(({ sides }) => sides).filter((side) => side.ring === ring);
-  const turns = own.map((side) => (ms: number) => side.run(port, ms));
+/** Starts a ring, writes the data of its works, and warms it up with them. */
+async function prepare(name: RingName, works: readonly Work[]): Promise<void> {
+  const ring = await RINGS[name]();
+  rings.set(name, ring);
+  for (const data of new Set(works.flatMap((work) => work.data ?? []))) await fill(ring.gateways[0], data());
+  const turns = works.map((work) => (ms: number) => work.run(ring.gateways, ms));
   await warmUp(turns, values['warming-seconds']);
 }
 
 const facts = { ...machineFacts(), cluster: `${SLAVES} slaves with the defaults, ${CLIENTS} clients` };
-const rings: ClusterProcesses[] = [];
+const contests = Object.entries(CONTESTS).filter(([name]) => new RegExp(values.only).test(name));
+const sides = contests.flatMap(([, both]) => both);
 try {
-  for (const build of [PRESENT_BUILD, await buildOf(BEFORE)]) {
-    useBuild(build);
-    rings.push(await ClusterProcesses.start({ slaves: SLAVES }));
-  }
-  const contests = contestsOf(rings[0], rings[1]).filter(({ name }) => name.startsWith(values.only));
-  for (const ring of rings) await prepare(ring, contests);
-  const rows: (readonly string[])[] = [['work; baseline', 'a second', 'ratio', 'aim', 'processor µs each']];
-  for (const contest of contests) rows.push(await rowOf(contest));
+  for (const name of new Set(sides.map(([ring]) => ring)))
+    await prepare(name, [...new Set(sides.flatMap(([ring, work]) => (ring === name ? work : [])))]);
+  const rows: (readonly string[])[] = [['work; baseline', 'a second', 'ratio', 'processor µs each']];
+  for (const [name, both] of contests) rows.push(await rowOf(name, both));
   publish({
     name: 'transactions',
     title: 'Keys of different partitions',
@@ -178,5 +233,5 @@ try {
     text: table(rows),
   });
 } finally {
-  await Promise.all(rings.map((ring) => ring.end()));
+  await Promise.all([...rings.values()].map((ring) => ring.end()));
 }

@@ -101,4 +101,12 @@ describe('large collections in the data browser', function () {
     expect(await redis.zrange('zset', 0, 0)).to.deep.equal([`m${SOME - 1}`]);
     expect(received).to.be.below(RECEIVED_BYTES_MAX);
   });
+
+  it('are opened by their name among more keys than the list scans', async () => {
+    await redis.mset(Array.from({ length: 3 * BATCH }, (_, at) => [`other${at}`, '']).flat());
+    let last: string;
+    for await (const keys of redis.scanStream({ count: BATCH, match: 'other*' })) last = keys.at(-1) ?? last;
+    await data.page.locator('.keys').getByRole('searchbox').fill(last);
+    await data.open(last);
+  });
 });

@@ -40,6 +40,19 @@ function runnerOf(spoken: (word: string, runner: Runner<State, Input, Effect>) =
 }
 
 describe('a runner', () => {
+  it('reads both clocks anew if the process has stalled between them', () => {
+    const clock = new HandClock();
+    const stalls = [10_000];
+    clock.wall = () => {
+      clock.advance(stalls.pop() ?? 0);
+      return clock.now();
+    };
+    const leads = [];
+    const step = (_, { now, wall }) => (leads.push(wall - now), []);
+    new Runner({ step, wakeAt: () => undefined }, { state: {}, clock, perform: {} }).feed({ kind: 'say' });
+    expect(leads).to.deep.equal([0]);
+  });
+
   it('performs all effects of a step before it takes what they bring about', () => {
     const told: string[] = [];
     const { runner, state } = runnerOf((word, self) => {

@@ -153,13 +153,8 @@ type Contents = Pick<Scene, 'members' | 'values' | 'size' | 'elementBytes'>;
 const bytesMaxOf = (given = 0): number => Math.max(BYTES_MAX, given * 20);
 
 /** They are drawn until the size fits with the shapes: many elements are short, and long ones are few. */
-function contentsOf(
-  dice: Dice,
-  type: Type,
-  { size: given, sizeMax = Infinity, isAtRing }: SceneOptions,
-): Contents {
-  const isBulky =
-    !isAtRing && sizeMax === Infinity && type !== 'string' && dice.oneIn(30) && given === undefined;
+function contentsOf(dice: Dice, type: Type, { size: given, sizeMax = Infinity }: SceneOptions): Contents {
+  const isBulky = sizeMax === Infinity && type !== 'string' && dice.oneIn(30) && given === undefined;
   const [bytesMin, bytesMax] = isBulky ? [BYTES_MAX, BULKY_BYTES_MAX] : [0, bytesMaxOf(given)];
   for (;;) {
     const contents = anyContentsOf(dice, type, given);

@@ -20,9 +20,6 @@ const BATCH_ELEMENTS_MAX = 100_000;
 
 const BATCH_COMMANDS_MAX = 30_000;
 
-/** At a ring, each key that a script has not declared may cost one of its limited attempts. */
-const UNDECLARED_MAX = 4;
-
 const bytesOf = (command: Command): number => command.reduce((sum, arg) => sum + arg.length + 8, 0);
 
 /** Filling it takes longer than all small commands together, so most steps are large ones. */
@@ -133,8 +130,8 @@ function send(scene: Scene, pair: Pair, commands: readonly Command[]): Promise<v
   const isCallable = commands.every((command) => command.length <= CALL_ARGS_MAX);
   if (way !== 'script') return pair[way](commands, failingAmong(scene, commands));
   if (!isCallable) return pair.transaction(commands);
-  const keys = isAtRing ? [...new Set(commands.flatMap(keysIn))].slice(dice.below(UNDECLARED_MAX + 1)) : [];
-  return pair.script(commands, keys);
+  const keys = isAtRing ? [...new Set(commands.flatMap(keysIn))] : [];
+  return pair.script(commands, isAtRing ? keys.slice(dice.below(keys.length + 1)) : keys);
 }
 
 /** In half of the batches, a few scripts repeat some of the commands, and then fail. */
@@ -174,7 +171,7 @@ function batchOf(scene: Scene, largeEvery: number): readonly Command[] {
   const { dice, size, elementBytes } = scene;
   const { small, large, copying } = families[scene.type];
   const makers = dice.oneIn(4) ? [dice.pick(small)] : small;
-  const count = dice.upTo(dice.oneIn(20) && !scene.isAtRing ? BATCH_COMMANDS_MAX : 200);
+  const count = dice.upTo(dice.oneIn(20) ? BATCH_COMMANDS_MAX : 200);
   const commands: Command[] = [];
   let [bytes, elements, pushed] = [0, 0, 0];
   while (commands.length < count && bytes < BATCH_BYTES_MAX && elements < BATCH_ELEMENTS_MAX) {

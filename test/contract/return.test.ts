@@ -272,7 +272,7 @@ describe('a slave that has missed more than the log in memory', () => {
     exchange([a, c], (_, { message }) => message.kind === 'ack');
     const { seq } = a.replica.log.end;
     for (const value of ['newer', 'new']) a.run(`SET ${K3} ${value}`);
-    a.feed({ kind: 'snapshot', request: { kind: 'checkpoint', partitions: [P] } });
+    a.feed({ kind: 'checkpoint', partitions: [P] });
     a.persist();
     told(a);
     expect([a.replica.log.base.seq, growOf(a.replica)?.stage]).to.deep.equal([seq + 1, 'catching-up']);

@@ -7,7 +7,7 @@ import { fromSlaves, toSlaves } from '../support/control-messages.ts';
 
 const noise = fc.uint8Array({ maxLength: 300 }).map((bytes) => Buffer.from(bytes));
 const frames = fc.oneof(fromSlaves, toSlaves).map(encodeControl);
-const leads = fc.constantFrom(Buffer.from([32, 4]), Buffer.from([33, 4]));
+const leads = fc.constantFrom(Buffer.from([32, 5]), Buffer.from([33, 5]));
 
 /** Proper MessagePack of whatever shape, so that the schemas are tried, too. */
 const values = fc

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { type Key, keyIn, slaveId } from '../../src/common/ids.ts';
+import { type Key, slaveId } from '../../src/common/ids.ts';
 import type { Reply } from '../../src/common/reply.ts';
 import { ChangeFeed } from '../../src/gateway/change-feed.ts';
 import { decodeReply } from '../../src/redis/resp/scanner.ts';
@@ -11,8 +11,6 @@ const [A, B] = ['a', 'b'] as Key[];
 
 /** A gateway and one slave. Commands reach the slave at `deliver`. */
 class Scene {
-  readonly blocked: Key[] = [];
-  readonly woken: Key[] = [];
   readonly reported: Key[] = [];
   readonly listeners = new ChangeListeners();
   readonly #sent: Buffer[][] = [];
@@ -22,8 +20,6 @@ class Scene {
     {
       changed: (changes) => void this.reported.push(...changes.map(({ key }) => key)),
       missed: () => undefined,
-      wake: (keys) => void this.woken.push(...keys),
-      blockedKeys: () => this.blocked,
     },
     'gateway',
   );
@@ -34,9 +30,7 @@ class Scene {
 
   deliver(): void {
     for (let args = this.#sent.shift(); args !== undefined; args = this.#sent.shift()) {
-      const [, name, ...rest] = args;
-      if (`${name}` === 'CHANGES') this.#answer(this.listeners.listen(this.#link, rest));
-      else this.#answer(this.listeners.subscribe(this.#link, rest));
+      this.#answer(this.listeners.listen(this.#link, args.slice(2)));
     }
   }
 
@@ -53,49 +47,12 @@ class Scene {
 }
 
 describe('the feed of changed keys', () => {
-  it('has only the keys of blocked clients, in their databases', () => {
+  it('has all changes while they are wanted, and none before or after', () => {
     const scene = new Scene();
-    scene.feed.subscribe([keyIn(3, A)]);
-    expect(scene.change(A, keyIn(3, A), keyIn(3, B))).to.deep.equal([keyIn(3, A)]);
-    scene.feed.unsubscribe();
-    expect(scene.change(keyIn(3, A))).to.deep.equal([]);
-    expect(scene.listeners.wantSome).to.equal(false);
-  });
-
-  it('wakes a key when the subscription is confirmed, since it may have changed before', () => {
-    const scene = new Scene();
-    scene.feed.subscribe([A]);
-    expect(scene.woken).to.deep.equal([]);
-    scene.deliver();
-    scene.feed.subscribe([A]);
-    scene.deliver();
-    expect(scene.woken).to.deep.equal([A]);
-  });
-
-  it('wakes keys when a connection breaks, and again when the next has confirmed them', () => {
-    const scene = new Scene();
-    scene.feed.subscribe([A]);
-    scene.deliver();
-    scene.feed.closed(SLAVE);
-    scene.feed.opened(SLAVE);
-    scene.deliver();
-    expect(scene.woken).to.deep.equal([A, A, A]);
-  });
-
-  it('has each change once while all are wanted', () => {
-    const scene = new Scene();
-    scene.feed.subscribe([A]);
+    expect(scene.change(A)).to.deep.equal([]);
     scene.feed.listen(() => undefined);
     expect(scene.change(A, B)).to.deep.equal([A, B]);
     scene.feed.stopListening();
-    expect(scene.change(A, B)).to.deep.equal([A]);
-  });
-
-  it('forgets keys on which nobody is blocked any more when there are many', () => {
-    const scene = new Scene();
-    scene.feed.subscribe([A, B]);
-    scene.blocked.push(B);
-    for (let count = 0; count < 5_000; count += 1) scene.feed.subscribe([`reply:${count}` as Key]);
-    expect(scene.change(A, B)).to.deep.equal([B]);
+    expect(scene.change(A, B)).to.deep.equal([]);
   });
 });

@@ -11,12 +11,14 @@ describe('listening for what becomes of keys', () => {
   let missed: number;
   let lost: string[];
   let begun: string[];
+  let deadlines: (() => void)[];
   let changeSubscription: ChangeSubscription;
 
   beforeEach(() => {
-    [asked, missed, lost, begun] = [[], 0, [], []];
+    [asked, missed, lost, begun, deadlines] = [[], 0, [], [], []];
     changeSubscription = new ChangeSubscription({
       ask: (slave, isWanted) => asked.push(`${slave} ${isWanted ? 'on' : 'off'}`),
+      after: (_, then) => deadlines.push(then),
       missed: () => (missed += 1),
       lost: (slave) => lost.push(slave),
     });
@@ -85,7 +87,7 @@ describe('listening for what becomes of keys', () => {
     changeSubscription.end();
     changeSubscription.opened(S2);
     begin('berta');
-    changeSubscription.hurry();
+    deadlines.at(-1)();
     expect(begun).to.deep.equal(['anna', 'berta']);
     changeSubscription.agreed(S2);
     expect(missed, 'what was read meanwhile may have changed').to.equal(1);
@@ -93,7 +95,7 @@ describe('listening for what becomes of keys', () => {
 
   it('says when something may have been missed: a slave went, or is new', () => {
     begin('anna');
-    changeSubscription.hurry();
+    deadlines.at(-1)();
     changeSubscription.closed(S1);
     expect(missed).to.equal(1);
     changeSubscription.opened(S1);
@@ -102,9 +104,21 @@ describe('listening for what becomes of keys', () => {
     expect(missed).to.equal(2);
   });
 
+  it("keeps a client waiting past an earlier client's deadline, and then misses nothing", () => {
+    changeSubscription.follow(new Set([S1, S2]), new Set([S1]));
+    begin('anna');
+    for (const slave of [S1, S2]) changeSubscription.agreed(slave);
+    changeSubscription.end();
+    begin('berta');
+    deadlines[0]();
+    expect(begun).to.deep.equal(['anna']);
+    for (const slave of [S1, S2]) changeSubscription.agreed(slave);
+    expect([begun, missed, lost]).to.deep.equal([['anna', 'berta'], 0, []]);
+  });
+
   it('ends, and begins anew', () => {
     begin('anna');
-    changeSubscription.hurry();
+    deadlines.at(-1)();
     asked = [];
     changeSubscription.end();
     changeSubscription.end();

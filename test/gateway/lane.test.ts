@@ -1,8 +1,9 @@
 /** Writes whose outcome a slave could not tell: the gateway asks again until it knows, or time is over. */
 import { expect } from 'chai';
 
-import { uncertain } from '../../src/common/fault.ts';
+import { fault, uncertain } from '../../src/common/fault.ts';
 import { DEADLINE_GRAIN_MS } from '../../src/gateway/gateway.ts';
+import { SPANNING } from '../../src/gateway/refusal.ts';
 import type { Routed } from '../../src/gateway/routing.ts';
 import { quietWorld, get, set, viewOf, type World } from '../support/fakes/gateway-world.ts';
 
@@ -220,5 +221,22 @@ describe('gateway, when a client has left', () => {
     world.open('s1');
     expect(world.sentTo('s1').filter((sent) => sent.includes('set'))).to.deep.equal(['set12']);
     expect([...world.state.waits.keys()]).to.deep.equal([2]);
+  });
+});
+
+describe('gateway, with a command that has strayed behind a refused one', () => {
+  it('fails it when its time is over, so that it does not become a job', () => {
+    const world = quietWorld();
+    world.feed({
+      kind: 'commands',
+      client: 1,
+      commands: [set(10, 0), set(11, 0)],
+      inWave: 'kept',
+      now: world.now,
+    });
+    world.replies('s1', '-TRYAGAIN moving', `${SPANNING}`.trimEnd());
+    world.close('s1');
+    world.pass(3_000 + 2 * DEADLINE_GRAIN_MS);
+    expect(world.answers.get(11)).to.equal(`-${fault('TRYAGAIN').text}`);
   });
 });

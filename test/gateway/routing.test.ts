@@ -28,7 +28,7 @@ describe('routing of a command', () => {
   });
 
   it('makes one part for each partition, however many slots it has', () => {
-    const found = wanted('DEL', ...Array.from({ length: 100 }, (_, index) => `key:${index}`));
+    const found = wanted('EXISTS', ...Array.from({ length: 100 }, (_, index) => `key:${index}`));
     if (found.kind !== 'split') throw new Error(found.kind);
     expect(found.parts).to.have.length(settings.partitions);
   });
@@ -63,7 +63,7 @@ describe('routing of a command', () => {
 
   it('keeps keys of any bytes whole', () => {
     const name = Buffer.from([0, 255, 13, 10]);
-    const args = [Buffer.from('DEL'), name, Buffer.from(k0)];
+    const args = [Buffer.from('EXISTS'), name, Buffer.from(k0)];
     const checked = checkCommand(args);
     if (checked instanceof Failure) throw new Error(checked.text);
     const found = routeCommand(
@@ -74,6 +74,6 @@ describe('routing of a command', () => {
     );
     expect(found).to.include({ kind: 'split' });
     const parts = found instanceof Failure || found.kind !== 'split' ? [] : found.parts;
-    expect(parts[0]?.bytes).to.deep.equal(encodeCommand(['DEL', name]));
+    expect(parts[0]?.bytes).to.deep.equal(encodeCommand(['EXISTS', name]));
   });
 });

@@ -104,6 +104,7 @@ const table: Table = {
       return { reply: value.length, after: given.cells.of(value, before) };
     }),
     isWild: true,
+    mayLeave: (value) => value?.endsWith(given.args[1] ?? '') === true,
   }),
   EXPIRE: (given) => expire(given, 1000),
   PEXPIRE: (given) => expire(given, 1),

@@ -51,6 +51,16 @@ const measures: Commands = [
   (key) => ['STRLEN', key],
 ];
 
+/** APPEND brings back values that SET has written. */
+const texts: Commands = [
+  (key) => ['GET', key],
+  (key) => ['GETSET', key, 'a'],
+  (key) => ['SET', key, 'ab'],
+  (key) => ['APPEND', key, 'a'],
+  (key) => ['APPEND', key, 'b'],
+  (key) => ['DEL', key],
+];
+
 const families: Commands = [
   ...registers,
   (_, value) => ['MSET', 'k0', value, 'k1', `${value}b`],
@@ -108,7 +118,7 @@ const amounts: Commands = [
   (key) => ['DEL', key],
 ];
 
-const mixes = { registers, conditions, counters, measures, families, lists, sets, locks, amounts };
+const mixes = { registers, conditions, counters, measures, texts, families, lists, sets, locks, amounts };
 
 /** What has answers of its own kind, or of which a wrong reply may be right: nobody knows for whom others wait. */
 const others: Readonly<Record<string, Commands>> = {

@@ -235,6 +235,17 @@ describe('the judge of linearizability', () => {
     expect(judge(history, { configurationsMax: 500 }).verdict).to.equal('impossible');
   });
 
+  it('overwrites no value that somebody has yet to see, although the key has an APPEND', () => {
+    const writes = Array.from({ length: 12 }, (_, index) => `c${index} SET k v${index} 2-100 OK`);
+    const history = told(`a SET k first 0-1 OK
+      ${writes.join('\n')}
+      a GETSET k second 2-100 "first"
+      a SET k last 101-102 OK
+      a APPEND k x 103-104 5
+      a GET k 105-106 "lastx"`);
+    expect(judge(history, { configurationsMax: 100 }).verdict).to.equal('possible');
+  });
+
   it('reports what is impossible even if something else is undecided', () => {
     expect(judge(told('a HSET k f v1 0-10 1\nb GET l 0-10 "v1"')).verdict).to.equal('impossible');
   });

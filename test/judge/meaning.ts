@@ -42,6 +42,8 @@ export interface Command {
   readonly yields: readonly Holding[];
   /** It may leave values that cannot be told beforehand. */
   readonly isWild: boolean;
+  /** Of a wild command: false for a value that it cannot leave, whatever was there. */
+  readonly mayLeave: (value: string | undefined) => boolean;
   /** It may give its keys a time to live. */
   readonly isTicking: boolean;
 }
@@ -50,6 +52,8 @@ export interface Command {
 export type Told = Pick<Command, 'parts' | 'joined'> & Partial<Omit<Command, 'isRead'>>;
 
 const NO_CLIENT_MEMORY: readonly Holding[] = [];
+
+const isAnyValue = (): boolean => true;
 
 /** All of one shape, which makes a search that looks at millions of them several times faster. */
 export const whole = (told: Told, isRead: boolean): Command => ({
@@ -62,6 +66,7 @@ export const whole = (told: Told, isRead: boolean): Command => ({
   demands: told.demands ?? NO_CLIENT_MEMORY,
   yields: told.yields ?? NO_CLIENT_MEMORY,
   isWild: told.isWild ?? false,
+  mayLeave: told.mayLeave ?? isAnyValue,
   isTicking: told.isTicking ?? false,
 });
 

@@ -108,9 +108,13 @@ class Marks {
     const positionsOf = (those: (command: Command) => boolean): readonly number[] => [
       ...new Set(acts.flatMap(({ command, positions }) => (those(command) ? positions : NO_MARKS))),
     ];
-    const wild = positionsOf(({ isWild }) => isWild).flatMap((position) => [
-      ...(this.#marks[position]?.values() ?? []),
-    ]);
+    const wildActs = acts.filter(({ command }) => command.isWild);
+    const wild = positionsOf(({ isWild }) => isWild).flatMap((position) => {
+      const here = wildActs.filter(({ positions }) => positions.includes(position));
+      return [...(this.#marks[position] ?? [])]
+        .filter(([value]) => here.some(({ command }) => command.mayLeave(value)))
+        .map(([, mark]) => mark);
+    });
     const gone = positionsOf(({ isTicking }) => isTicking).flatMap(
       (position) => this.of(position, undefined) ?? [],
     );

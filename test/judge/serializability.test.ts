@@ -76,6 +76,20 @@ describe('the checker of strict serializability', () => {
     expect(judged({ a: [1, 0] }, { appends: 'a' }, { appends: 'a', follows: [0] })).to.equal('cycle');
   });
 
+  it('wants a prefix, in order, of a pipeline whose connection has closed', () => {
+    const first = { appends: 'a', outcome: 'unknown', isCutOff: true } as const;
+    const second = { ...first, appends: 'b', follows: [0] };
+    for (const values of [{}, { a: [0] }, { a: [0], b: [1] }])
+      expect(judged(values, first, second)).to.equal('sound');
+    expect(judged({ b: [1] }, first, second)).to.equal('hole in a pipeline');
+    expect(judged({ a: [0], b: [1] }, first, second, { reads: { a: 0, b: 1 } })).to.equal('cycle');
+  });
+
+  it('lets a pipeline go on behind a command that has got an error', () => {
+    for (const outcome of ['refused', 'unknown'] as const)
+      expect(judged({ b: [1] }, { appends: 'a', outcome }, { appends: 'b', follows: [0] })).to.equal('sound');
+  });
+
   it('explains a stale read', () => {
     const history = historyOf([
       { appends: 'a', ended: 1 },

@@ -3,7 +3,7 @@
  *
  * Each value is a list, and each write appends its transaction's id. So the final lists tell which transactions took
  * effect, and in which order at each key, and a read tells between which two writes it ran. The history is strictly
- * serializable exactly if these orders, together with real time, have no cycle.
+ * serializable exactly if these orders, together with real time and the order of each pipeline, have no cycle.
  */
 import { addTo } from '../../src/common/util/add-to.ts';
 
@@ -18,8 +18,10 @@ export interface Transaction {
   /** What the transaction found before its own writes: a list, or only its length. */
   readonly reads: readonly (readonly [key: string, found: readonly number[] | number])[];
   readonly appends: readonly string[];
-  /** The ids of the transactions that a pipeline orders before this one, if they are done. */
+  /** The ids of the transactions before this one in its pipeline. One that has got an error has no place in that order. */
   readonly follows?: readonly number[];
+  /** The outcome is unknown only because the connection closed. So it took effect if a later one of its pipeline did. */
+  readonly isCutOff?: boolean;
 }
 
 export type Lists = ReadonlyMap<string, readonly number[]>;
@@ -32,6 +34,7 @@ export interface Anomaly {
     | 'lost write'
     | 'half a transaction'
     | 'read of a lost value'
+    | 'hole in a pipeline'
     | 'cycle';
   readonly evidence: readonly string[];
 }
@@ -52,6 +55,7 @@ export function anomalyIn(history: readonly Transaction[], lists: Lists): Anomal
   const [first] = [
     ...[...lists].flatMap(([key, list]) => anomalyOfList(key, list, byId) ?? []),
     ...effective.flatMap((one) => anomalyOfWrites(one, lists) ?? anomalyOfReads(one, lists) ?? []),
+    ...effective.flatMap((one) => holeBefore(one, byId, lists) ?? []),
   ];
   if (first !== undefined) return first;
   const cycle = cycleIn([
@@ -100,6 +104,15 @@ function anomalyOfReads(one: Transaction, lists: Lists): Anomaly | undefined {
   return undefined;
 }
 
+function holeBefore(one: Transaction, byId: ById, lists: Lists): Anomaly | undefined {
+  const missing = (one.follows ?? [])
+    .map((id) => byId.get(id))
+    .find((before) => before.isCutOff === true && writtenBy(before, lists).length < before.appends.length);
+  return (
+    missing && { kind: 'hole in a pipeline', evidence: [lineOf(missing), '  is missing before', lineOf(one)] }
+  );
+}
+
 const writeEdges = (lists: Lists): readonly Edge[] =>
   [...lists].flatMap(([key, list]) =>
     list.slice(1).map((to, at) => ({ from: list[at], to, why: `writes ${key} before` })),
@@ -117,7 +130,7 @@ function* readEdges({ id, reads }: Transaction, lists: Lists): Generator<Edge> {
 
 const pipelineEdges = ({ id, follows = [] }: Transaction, byId: ById): readonly Edge[] =>
   follows
-    .filter((from) => byId.get(from)?.outcome === 'done')
+    .filter((from) => byId.get(from).outcome === 'done' || byId.get(from).isCutOff === true)
     .map((from) => ({ from, to: id, why: 'is in a pipeline before' }));
 
 /** Leaves out the edges that follow from others, so each transaction has about one for each client. */

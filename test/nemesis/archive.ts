@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { DumpReader } from '../../src/redis/dumps/reader.ts';
-import { archiveOutput, intervalsOf, startArchiver } from '../support/archive/programs.ts';
+import { intervalsOf, runArchive, startArchiver } from '../support/archive/programs.ts';
 import { type Program, until } from '../support/processes/program.ts';
 import type { Cluster } from './cluster.ts';
 
@@ -11,6 +11,8 @@ import type { Cluster } from './cluster.ts';
 export type Dump = ReadonlyMap<string, Buffer | undefined>;
 
 const CATCH_UP_MS = 120_000;
+const ONLY_BEHIND = /^\d+ keys? .*\n.*lacks the writes just before.*\n$/;
+const BEFORE_A_GAP = /^\d+ keys? .*\n.*the log goes on after .*, but cannot be restored\n$/;
 
 export function dumpIn(file: string): Dump {
   const records = [...new DumpReader({ bytesMax: 1 << 24 }).push(readFileSync(file))];
@@ -31,7 +33,11 @@ export class RunningArchive {
 
   /** Without a time, the dump has the latest state. */
   async dump(time?: string): Promise<Dump> {
-    await archiveOutput('dump', this.#file, ...(time === undefined ? [] : ['--at', time]), ...this.#from);
+    const at = time === undefined ? [] : ['--at', time];
+    const { status, err } = await runArchive('dump', this.#file, ...at, ...this.#from);
+    // During a failover a ring has no cut, and a restart may leave a gap. The dump is then of an earlier instant.
+    const isEarlier = ONLY_BEHIND.test(err) || (time === undefined && BEFORE_A_GAP.test(err));
+    if (status !== 0 && !isEarlier) throw new Error(`the dump ended with ${status}: ${err}`);
     return dumpIn(this.#file);
   }
 

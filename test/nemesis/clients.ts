@@ -93,7 +93,7 @@ export class Clients {
         const name = `${kind}-${number}`;
         const random = prng(seed + this.#clients.length + 1);
         if (kind === 'gateway') this.#clients.push(gatewayClient(name, gatewaysFrom(cluster, number)));
-        else if (kind === 'cluster') this.#clients.push(clusterClient(name, slaves, random));
+        else if (kind === 'cluster') this.#clients.push(clusterClient(name, cluster, random));
         else if (kind === 'library')
           this.#clients.push(libraryClient(name, [...gatewaysFrom(cluster, number), ...slaves]));
         else this.#clients.push(copyReader(name, slaves, random));
@@ -119,13 +119,12 @@ export class Clients {
   /** Reads every key that was ever used, through a gateway and at its owner; answers with what could not be read. */
   async readAll(): Promise<readonly string[]> {
     const { cluster, workload, seed } = this.#plan;
-    const slaves = [...cluster.slaves.values()].map((slave) => slave.spec);
     const unread: string[] = [];
     const looks = [...workload.looks, ...STREAMS.map(lookAtStream)];
     const reader = async (number: number): Promise<void> => {
       const both = [
         gatewayClient(`last-gateway-${number}`, gatewaysFrom(cluster, number)),
-        clusterClient(`last-cluster-${number}`, slaves, prng(seed + number)),
+        clusterClient(`last-cluster-${number}`, cluster, prng(seed + number)),
       ];
       for (let look = looks.pop(); look !== undefined; look = looks.pop())
         for (const client of both) {
@@ -207,8 +206,9 @@ function cacheClient(name: string, gateways: readonly ServerSpec[]): Client {
 }
 
 /** Knows slots by what it was told; goes anywhere with those of which it knows nothing. */
-function clusterClient(name: string, slaves: readonly ServerSpec[], random: Prng): Client {
-  const addresses = slaves.map(addressOf);
+function clusterClient(name: string, cluster: Cluster, random: Prng): Client {
+  const addresses = [...cluster.slaves.values()].map(({ spec }) => addressOf(spec));
+  const slaves = [...cluster.slaves.values(), ...cluster.visitors].map(({ spec }) => spec);
   const connections = new Map(slaves.map((spec) => [addressOf(spec), new RespClient([spec])]));
   const byName = new Map(slaves.map((spec) => [`${hostNameOf(spec.id)}:${spec.port}`, addressOf(spec)]));
   const addressIn = (moved: string): string => {

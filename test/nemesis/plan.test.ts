@@ -14,6 +14,7 @@ describe('the plan of a nemesis run', () => {
       program: 'coordination-server',
       partitions: 64,
       durability: 'fsync',
+      transfers: 'beside the usual clients',
       faults: [],
       keep: false,
     });
@@ -43,6 +44,7 @@ describe('the plan of a nemesis run', () => {
       program: 'coordination-server',
       partitions: 64,
       durability: 'os',
+      transfers: 'beside the usual clients',
       faults: ['kill', 'pause-long'],
       keep: true,
     });
@@ -51,6 +53,7 @@ describe('the plan of a nemesis run', () => {
   it('has three machines with three copies of one partition for piazza-server', () => {
     const plan = planOf(['--program', 'piazza-server'], 42);
     expect(plan).to.include({ servers: 0, slaves: 3, replicas: 3, partitions: 1 });
+    expect(plan.transfers).to.equal(undefined);
   });
 
   it('has one coordination server in half of all runs', () => {

@@ -25,8 +25,8 @@ export interface RunPlan {
   readonly maxmemory?: string;
   /** Further clients keep a ledger in the types of Redis' modules, which is archived. */
   readonly hasDocuments?: true;
-  /** Instead of the usual clients, tellers make transfers over partitions, while a slave joins and is drained. */
-  readonly hasTransfers?: true;
+  /** Clients make transfers and send ordered pipelines over partitions, while a slave joins and is drained. */
+  readonly transfers?: 'alone' | 'beside the usual clients';
   /** Names or families; empty: the usual ones. */
   readonly faults: readonly string[];
   /** Keep history and logs also when all is well. */
@@ -64,18 +64,19 @@ export function planOf(args: readonly string[], anySeed: number): RunPlan {
   const seed = whole('seed', values.seed, [0, 2 ** 32 - 1]);
   const isMachine = program === 'piazza-server';
   const hasThreeCopies = isMachine || traits[replication].isSelfGoverned;
+  // Fewer than usual heal sooner, so more faults meet a cluster that is whole.
+  const partitions = whole('partitions', values.partitions ?? (isMachine ? '1' : '64'), [1, PARTITIONS_MAX]);
   const plan = {
     seconds: whole('seconds', values.seconds, [1, SECONDS_MAX]),
     seed,
     program,
     ...(isMachine ? machinesOf(values) : serversOf(values, seed)),
-    // Fewer than usual heal sooner, so more faults meet a cluster that is whole.
-    partitions: whole('partitions', values.partitions ?? (isMachine ? '1' : '64'), [1, PARTITIONS_MAX]),
+    partitions,
     replicas: whole('replicas', values.replicas ?? (hasThreeCopies ? '3' : '2'), [2, 3]),
     replication,
     durability: oneOf('durability', values.durability, ['fsync', 'os'] as const),
     ...(values.maxmemory !== undefined && { maxmemory: memoryValue(values.maxmemory) }),
-    ...ledgerOf(values),
+    ...ledgerOf(values, partitions > 1 && values.maxmemory === undefined),
     faults: values.faults.split(',').filter((name) => name !== ''),
     keep: values.keep,
   };
@@ -84,12 +85,15 @@ export function planOf(args: readonly string[], anySeed: number): RunPlan {
   return plan;
 }
 
-function ledgerOf({
-  documents,
-  transfers,
-}: Readonly<Record<'documents' | 'transfers', boolean>>): Pick<RunPlan, 'hasDocuments' | 'hasTransfers'> {
+/** Documents and transfers each have an archiver. A ring has transfers by default, unless it is a cache. */
+function ledgerOf(
+  { documents, transfers }: Readonly<Record<'documents' | 'transfers', boolean>>,
+  isDefault: boolean,
+): Pick<RunPlan, 'hasDocuments' | 'transfers'> {
   if (documents && transfers) throw new Error('--documents and --transfers each need a run of their own');
-  return { ...(documents && { hasDocuments: true }), ...(transfers && { hasTransfers: true }) };
+  if (documents) return { hasDocuments: true };
+  if (transfers) return { transfers: 'alone' };
+  return isDefault ? { transfers: 'beside the usual clients' } : {};
 }
 
 type Counts = Pick<RunPlan, 'servers' | 'slaves'>;

@@ -1,5 +1,5 @@
 /**
- * One connection, one question at a time, and the plain truth about what became of it.
+ * One connection, one question or pipeline at a time, and the plain truth about what became of it.
  *
  *     no connection                     refused: nothing was sent
  *     a reply, or an error            as it says
@@ -18,6 +18,8 @@ import { commandBytes } from '../support/clients/wire.ts';
 import type { Heard } from './history.ts';
 
 const CONNECT_MS = 1_000;
+
+export const BROKEN = 'the connection broke';
 
 const definite = new Set([
   ...Object.entries(faults)
@@ -48,7 +50,7 @@ export class RespClient {
   #scanner = new ReplyScanner();
   #opened = 0;
   /** The question that is open, and where it was asked. */
-  #open: { readonly socket: Socket; readonly settle: (heard: Heard) => void } | undefined;
+  #open: { readonly socket: Socket; readonly settle: (heard: Heard, isForAll?: true) => void } | undefined;
 
   constructor(addresses: readonly Address[], greeting?: readonly string[]) {
     this.#addresses = addresses;
@@ -62,10 +64,23 @@ export class RespClient {
 
   /** What became of it, within that time. */
   async ask(command: readonly string[], withinMs: number): Promise<Heard> {
+    return (await this.askAll([command], withinMs))[0];
+  }
+
+  /** Each reply has that time. With `gapMs`, the second half of the pipeline is sent so much later. */
+  async askAll(
+    commands: readonly (readonly string[])[],
+    withinMs: number,
+    gapMs?: number,
+  ): Promise<readonly Heard[]> {
     const socket = this.#socket ?? (await this.#connect(withinMs));
-    return socket === undefined
-      ? { kind: 'refused', why: 'no connection' }
-      : this.#exchange(socket, command, withinMs);
+    if (socket === undefined) return commands.map(() => ({ kind: 'refused', why: 'no connection' }));
+    const replies = this.#replies(socket, commands.length, withinMs);
+    const parts = commands.map((command) => commandBytes(...command));
+    const rest = gapMs === undefined ? [] : parts.splice(parts.length >> 1);
+    socket.write(Buffer.concat(parts));
+    if (rest.length > 0) setTimeout(() => socket.write(Buffer.concat(rest)), gapMs);
+    return replies;
   }
 
   end(): void {
@@ -99,25 +114,27 @@ export class RespClient {
     this.#socket = socket;
     this.#opened += 1;
     socket.on('data', (chunk: Buffer) => this.#hear(chunk));
-    socket.once('close', () => this.#over(socket, 'the connection broke'));
+    socket.once('close', () => this.#over(socket, BROKEN));
     if (this.#greeting === undefined) return socket;
-    const greeted = await this.#exchange(socket, this.#greeting, withinMs);
+    const greeted = await this.ask(this.#greeting, withinMs);
     if (greeted.kind === 'answer') return this.#socket;
     this.end();
     return undefined;
   }
 
-  #exchange(socket: Socket, command: readonly string[], withinMs: number): Promise<Heard> {
+  #replies(socket: Socket, count: number, withinMs: number): Promise<readonly Heard[]> {
     return new Promise((resolve) => {
+      const replies: Heard[] = [];
       const timer = setTimeout(() => this.#over(socket, 'no answer in time'), withinMs);
-      const settle = (heard: Heard): void => {
+      const settle = (heard: Heard, isForAll = false): void => {
+        replies.push(...Array<Heard>(isForAll ? count - replies.length : 1).fill(heard));
+        if (replies.length < count) return void timer.refresh();
         clearTimeout(timer);
         this.#open = undefined;
-        resolve(heard);
+        resolve(replies);
       };
       this.#open = { socket, settle };
-      if (socket.destroyed) this.#over(socket, 'the connection broke');
-      else socket.write(commandBytes(...command));
+      if (socket.destroyed) this.#over(socket, BROKEN);
     });
   }
 
@@ -137,6 +154,6 @@ export class RespClient {
     }
     socket.destroy();
     // That a connection has closed may be heard when the next one is in use.
-    if (this.#open?.socket === socket) this.#open.settle({ kind: 'unknown', why });
+    if (this.#open?.socket === socket) this.#open.settle({ kind: 'unknown', why }, true);
   }
 }

@@ -77,9 +77,10 @@ export async function perform({ plan, dir, noRoom }: Trial): Promise<boolean> {
     cluster.start();
     await cluster.isWhole(START_MS);
     story.tell('healthy; clients begin');
-    const load = plan.hasTransfers
-      ? new Transfers(cluster, history, plan.seed)
-      : usualLoad({ plan, cluster, history, story });
+    const loads = [
+      ...(plan.transfers === undefined ? [] : [new Transfers(cluster, history, plan.seed)]),
+      ...(plan.transfers === 'alone' ? [] : [usualLoad({ plan, cluster, history, story })]),
+    ];
     const visits = cluster.visitors.map((visitor) =>
       joinAndDrain(cluster, visitor, plan.seconds * 1_000).catch((error: unknown) =>
         story.finding(String(error)),
@@ -89,7 +90,7 @@ export async function perform({ plan, dir, noRoom }: Trial): Promise<boolean> {
     await Promise.all(visits);
     await recovers(cluster, story);
     await pause(AFTERMATH_MS);
-    await load.finish();
+    await Promise.all(loads.map((load) => load.finish()));
     if (plan.maxmemory !== undefined) await tellEvictions(cluster, story);
     await cluster.end();
     return await conclude({ plan, dir, story, cluster, history, skipped, outcome });
@@ -150,7 +151,8 @@ async function clusterOf(
 ): Promise<Cluster> {
   const names = faults.map(nameOf);
   const hasPower = names.some((name) => name.startsWith('power'));
-  const visitors = plan.hasTransfers && plan.program !== 'piazza-server' ? [`s${plan.slaves + 1}`] : [];
+  const visitors =
+    plan.transfers !== undefined && plan.program !== 'piazza-server' ? [`s${plan.slaves + 1}`] : [];
   const cluster = await Cluster.prepare({
     ...plan,
     dir,

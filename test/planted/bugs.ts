@@ -7,7 +7,10 @@ import { busy } from './bugs/busy.ts';
 import { memory } from './bugs/memory.ts';
 import { caching } from './bugs/caching.ts';
 import { clients } from './bugs/clients.ts';
-import { crossPartition } from './bugs/cross-partition.ts';
+import { holds } from './bugs/holds.ts';
+import { rounds } from './bugs/rounds.ts';
+import { databases } from './bugs/databases.ts';
+import { formerAttempts } from './bugs/former-attempts.ts';
 import { damage } from './bugs/damage.ts';
 import { direct } from './bugs/direct.ts';
 import { engine } from './bugs/engine.ts';
@@ -48,7 +51,10 @@ export const bugs: readonly Bug[] = [
   ...work,
   ...waits,
   ...hangUps,
-  ...crossPartition,
+  ...rounds,
+  ...holds,
+  ...databases,
+  ...formerAttempts,
   ...search,
   ...ringSearch,
   ...pages,

@@ -19,6 +19,11 @@ export type Server = SlaveProcess | GatewayDispatcher;
 
 /** Longer than the gateway and a slave may take with a request, together with a little; in trouble, and in peace. */
 const CLIENT_TIMEOUT_MS = 13_500;
+/**
+ * A pipeline's wave may be a job (Y2). That is tried for three request timeouts, may then wait for one behind another
+ * batch, and is inquired about for three, of which the last inquiry takes one more.
+ */
+const WAVE_TIMEOUT_MS = 25_500;
 export const QUIET_PATIENCE_MS = 4_500;
 
 /** How often a client looks whether its connection is still there. */
@@ -60,7 +65,7 @@ export function ownerInSomeView(
 }
 
 /** Keys of one command share a partition. */
-const placeOf = (command: readonly string[], partitions: number): number =>
+export const placeOf = (command: readonly string[], partitions: number): number =>
   partitionOf(slotOfName(keysOf(command)[0] ?? ''), partitions);
 
 const isStandalone = (server: Server): boolean => !isSlave(server) && server.isStandalone;
@@ -136,24 +141,30 @@ export interface Watched {
   readonly connection: Connection;
   /** What the client waits for; undefined: nothing any more. */
   first(): Sent | undefined;
+  /** For a pipeline over several partitions (Y1): when the command before that one was answered. */
+  turnAt?(): number | undefined;
   /** Nothing is to be expected any more; `isOwed`: although nothing has happened to the server. */
   giveUp(isOwed: boolean): void;
 }
 
+const patienceFrom = (turnAt: number | undefined): readonly [since: number, ms: number] =>
+  turnAt === undefined ? [0, CLIENT_TIMEOUT_MS] : [turnAt, WAVE_TIMEOUT_MS];
+
 /** Nobody waits for ever: a server that says nothing although nothing has happened to it breaks its word. */
-export function watch(cluster: Cluster, { server, connection, first, giveUp }: Watched): void {
+export function watch(cluster: Cluster, { server, connection, first, turnAt, giveUp }: Watched): void {
   const { world } = cluster;
   const { process } = server;
   const { life } = process;
   const look = (): void => {
     const sent = first();
     if (sent === undefined) return;
+    const [turn, timeoutMs] = patienceFrom(turnAt?.());
     const isBroken = !connection.isOpen || process.life !== life;
     // No request times out while a slave is busy (B2), or while it is held back behind earlier ones (E12).
-    const takenAt = isStandalone(server) ? Math.max(sent.at, connection.resumedAt) : sent.at;
+    const takenAt = Math.max(sent.at, isStandalone(server) ? connection.resumedAt : 0, turn);
     const since = Math.max(takenAt, ...Array.from(cluster.slaves.values(), ({ saidBusyAt }) => saidBusyAt));
     const waitedMs = Math.min(world.now - since, isSlave(server) ? Infinity : server.sinceLeaderChangeMs);
-    if (!isBroken && waitedMs < CLIENT_TIMEOUT_MS) return world.in(LOOK_MS, look);
+    if (!isBroken && waitedMs < timeoutMs) return world.in(LOOK_MS, look);
     giveUp(!isBroken && !sent.isToPaused && process.pauses === sent.pauses && !connection.isStuck);
   };
   world.in(LOOK_MS, look);

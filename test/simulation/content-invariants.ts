@@ -149,7 +149,7 @@ function keysOf({ directory }: SlaveProcess, { table }: Replica): ReadonlySet<Ke
   return new Set([...stored.map(keyOfRecord), ...[...table.memtables.values()].map(({ key }) => key)]);
 }
 
-function storedIn({ tables }: SlaveProcess['directory'], id: TableId): Map<Key, StoredValue> {
+export function storedIn({ tables }: SlaveProcess['directory'], id: TableId): Map<Key, StoredValue> {
   const { from, to } = dataSpan(id);
   const records = tables.range(from, to, EVERYTHING);
   return new Map(records.map((record) => [keyOfRecord(record), decodeRecord(record.key, record.value)]));

@@ -22,7 +22,7 @@ import type { Routed } from '../../src/gateway/routing.ts';
 import type { LocalSlave } from '../../src/redis/frontend/session/local-slave.ts';
 import { ChangeFeed } from '../../src/gateway/change-feed.ts';
 import { CHANGES_GREETING } from '../../src/gateway/change-subscription.ts';
-import { largeLinkOf, stepLinkOf, type LinkName } from '../../src/gateway/state.ts';
+import { largeLinkOf, batchLinkOf, type LinkName } from '../../src/gateway/state.ts';
 import {
   checkInvariants,
   COMMANDS_MAX,
@@ -134,6 +134,11 @@ export class GatewayDispatcher {
 
   get dispatcher(): GatewayCommands['dispatcher'] {
     return this.#commands.dispatcher;
+  }
+
+  /** The commands that this gateway has had run in rounds, and its checked reads. */
+  get jobs(): number {
+    return this.#commands.waves.counts.committed + this.#commands.waves.counts.read;
   }
 
   get isStandalone(): boolean {
@@ -307,8 +312,6 @@ export class GatewayDispatcher {
         send: (slave, bytes) => this.#send(nameOf(slave, 'changes'), bytes),
       },
       {
-        wake: (keys) => this.#commands.dispatcher.blocked.retrying.wake(keys),
-        blockedKeys: () => this.#commands.dispatcher.blocked.retrying.keys(),
         changed: (changes, source) =>
           this.#commands.notificationOrder.changed(changes, {
             source,
@@ -337,7 +340,7 @@ export class GatewayDispatcher {
       partitions,
       name: { id: this.#id(), start: this.#starts },
       requestTimeoutMs: this.#settings.requestTimeoutMs,
-      allowFlush: this.isStandalone,
+      allowFlush: true,
       isStandalone: this.isStandalone,
       local: this.#within?.local(),
     });
@@ -377,7 +380,7 @@ export class GatewayDispatcher {
     if (purpose === 'changes') return CHANGES_GREETING;
     return purpose === 'reads'
       ? ['PIAZZA', 'READER', FOR_PROTOCOL]
-      : greetingOf({ id: this.#id(), start: this.#starts }, this.isStandalone);
+      : greetingOf({ id: this.#id(), start: this.#starts }, true);
   }
 
   #send(name: string, bytes: Buffer): void {
@@ -473,4 +476,4 @@ const nameOf = (slave: SlaveId, purpose: Purpose): string =>
   purpose === 'reads' || purpose === 'changes' ? `${slave} ${purpose}` : commandLinkOf(slave, purpose);
 
 const commandLinkOf = (slave: SlaveId, purpose: Purpose): LinkName =>
-  purpose === 'large' ? largeLinkOf(slave) : purpose === 'steps' ? stepLinkOf(slave) : slave;
+  purpose === 'large' ? largeLinkOf(slave) : purpose === 'steps' ? batchLinkOf(slave) : slave;

@@ -53,6 +53,7 @@ interface Seen {
   readonly replica: Replica;
   configuration: Configuration;
   committed: number;
+  wasOwner: boolean;
   /** Where its log ended. */
   logged: number;
   /** Until when it counted on promises. */
@@ -68,6 +69,7 @@ const seenOf = (replica: Replica): Seen => ({
   replica,
   configuration: replica.configuration,
   committed: replica.committed,
+  wasOwner: false,
   logged: replica.log.end.seq,
   heldUntil: -1,
   checkpointed: undefined,
@@ -173,8 +175,9 @@ export class Invariants {
   }
 
   #checkLog(slave: SlaveProcess, replica: Replica, seen: Seen): void {
-    if (replica.committed > seen.committed) this.#checkHistory(slave, replica, seen.committed);
+    if (replica.committed > seen.committed) this.#checkHistory(slave, replica, seen);
     seen.committed = replica.committed;
+    seen.wasOwner = replica.role.kind === 'owner';
     const isVotedOn = slave.state.host.protocol.voting !== undefined;
     if (isVotedOn && replica.log.end.seq > seen.logged) this.votes.checkLogged(slave, replica, seen.logged);
     seen.logged = replica.log.end.seq;
@@ -202,10 +205,11 @@ export class Invariants {
     meanings.set(epoch, text);
   }
 
-  #checkHistory({ id, state }: SlaveProcess, replica: Replica, from: number): void {
+  #checkHistory({ id, state }: SlaveProcess, replica: Replica, { committed: from, wasOwner }: Seen): void {
     const { partition, log, committed, durable } = replica;
-    // Where a majority is enough, the owner's own disk may be the last.
-    const mayBeAhead = state.host.protocol.elections !== undefined && replica.role.kind === 'owner';
+    // Where a majority is enough, the owner's own disk may be the last. It may hand over in the step of its commit.
+    const mayBeAhead =
+      state.host.protocol.elections !== undefined && (wasOwner || replica.role.kind === 'owner');
     invariant(
       committed <= durable || mayBeAhead,
       `${id} takes entry ${committed} of partition ${partition} for history, and its own disk has ${durable}`,

@@ -14,6 +14,7 @@ import type { Operation } from '../judge/history.ts';
 import { slotOfName } from './databases.ts';
 import type { SlaveProcess } from './slave.ts';
 import { ALL_KEYS } from './command-choice.ts';
+import { sealOf } from '../../src/slave/replication/locks.ts';
 import { isOpen } from '../../src/slave/replication/replica.ts';
 
 interface Loss {
@@ -35,6 +36,17 @@ const again = (one: Operation): Operation => ({
 
 /** Below the ids of the deletions. */
 const AGAIN_FROM = -1_000_000;
+
+/** A forfeit of partition 0 drops the seals in the other partitions. The operator is warned of them, and keeps it. */
+export function sparingSeals(
+  lost: readonly Partition[],
+  slaves: readonly SlaveProcess[],
+): readonly Partition[] {
+  const hasSeal = slaves.some(({ state }) =>
+    state.replicas.some((replica) => replica && !lost.includes(replica.partition) && sealOf(replica)),
+  );
+  return hasSeal ? lost.filter((partition) => partition !== 0) : lost;
+}
 
 export class Losses {
   readonly #partitions: number;

@@ -16,6 +16,7 @@ import {
   databaseOf,
   INDEXES,
   LABELS,
+  SWAPS,
   TRANSACTIONS,
 } from '../../src/common/ids.ts';
 import { invariant } from '../../src/common/invariant.ts';
@@ -35,7 +36,7 @@ export function checkPages(partition: Partition, records: ReadonlyMap<Key, Store
     else if (
       !isFieldNote(key) &&
       !isAppliedOffset(key) &&
-      ![INDEXES, TRANSACTIONS, LABELS].includes(databaseOf(key))
+      ![INDEXES, TRANSACTIONS, LABELS, SWAPS].includes(databaseOf(key))
     )
       ways.push(nameOf(key));
   for (let id = ways.pop(); id !== undefined; id = ways.pop()) {

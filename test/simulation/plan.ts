@@ -39,7 +39,7 @@ export interface Plan {
   readonly graces: Policy;
   /** Undefined for the delays of production. */
   readonly delays?: Delays | undefined;
-  /** Whether all wall clocks agree at the start. If this is left out, they do only in a plan without faults. */
+  /** Whether all wall clocks agree at the start. If this is left out, they do only in a plan without harmful faults. */
   readonly hasRightClocks?: boolean;
   /** With a bound, further clients use the cluster as a cache (`cache-clients.ts`). */
   readonly maxmemoryBytes?: number | undefined;

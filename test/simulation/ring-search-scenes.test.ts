@@ -25,6 +25,21 @@ class Scene {
     this.say('FT.CREATE i SCHEMA t TEXT n NUMERIC', ...writes, COUNT);
   }
 
+  /** Runs the searcher to its end, while each of the writers goes on sending its pipelines. */
+  race(searcher: Task, ...writers: readonly ((turn: number) => readonly string[])[]): number {
+    const { gateways } = this.ring;
+    const state = { isOver: false, turns: 0 };
+    function* writing(linesOf: (turn: number) => readonly string[]): Task {
+      for (let turn = 0; !state.isOver; turn += 1, state.turns += 1)
+        yield* ask(...linesOf(turn).map((line) => line.split(' ')));
+    }
+    for (const [place, linesOf] of writers.entries())
+      this.#clients.start(gateways[place % gateways.length], writing(linesOf));
+    this.#clients.start(gateways.at(-1), searcher, () => (state.isOver = true));
+    this.ring.passUntil('every client is answered', () => this.#clients.unanswered);
+    return state.turns;
+  }
+
   /** Sends a pipeline, and returns its last reply. */
   say(...lines: readonly string[]): Answer {
     const heard: Answer[] = [];
@@ -53,5 +68,27 @@ describe("a search at a ring's gateway", () => {
     const writes = Array.from({ length: 8 }, (_, n) => `HSET new:${n} n 1`);
     for (const { process } of scene.ring.membersOf('new:0').slice(1)) process.pause(100);
     expect(scene.say(...writes, COUNT)).to.deep.equal([DOCUMENTS + writes.length]);
+  });
+
+  it('finds what a round has written, as soon as that is answered', () => {
+    const scene = new Scene();
+    for (let turn = 1; turn <= 20; turn += 1) {
+      const writes = Array.from({ length: 8 }, (_, n) => `HSET new:${turn}:${n} n 1`);
+      expect(scene.say(...writes, COUNT)).to.deep.equal([DOCUMENTS + turn * writes.length]);
+    }
+  });
+
+  it('finds each renamed document once, and ends, while rounds follow each other', () => {
+    const counts: Answer[] = [];
+    function* searcher(): Task {
+      while (counts.length < 40) counts.push(yield* ask(COUNT.split(' ')));
+    }
+    const renaming = (n: number) => (turn: number) => [
+      `RENAME ${turn === 0 ? `d:${n}` : `r:${n}:${turn}`} r:${n}:${turn + 1}`,
+    ];
+    const stream = (turn: number) => Array.from({ length: 8 }, (_, n) => `HSET d:${10 + n} n ${turn}`);
+    const turns = new Scene().race(searcher(), renaming(0), renaming(1), renaming(2), stream, stream);
+    expect(new Set(counts.flat())).to.deep.equal(new Set([DOCUMENTS]));
+    expect(turns).to.be.above(counts.length);
   });
 });

@@ -13,6 +13,7 @@ import {
   nameOf,
   outcomeOf,
   ownerInSomeView,
+  placeOf,
   send,
   type Sent,
   type Server,
@@ -42,6 +43,8 @@ interface Line {
   /** It was refused there: nothing more is sent, and it ends when all is answered. */
   isLeft: boolean;
   isWatched: boolean;
+  heardAt: number;
+  readonly partitions: Set<number>;
 }
 
 export class SenderAhead {
@@ -79,6 +82,7 @@ export class SenderAhead {
       return this.#workload.choice.work.ended(command);
     const { server, connection, flights } = line;
     const asked = this.#workload.asked(command);
+    line.partitions.add(placeOf(command, this.#cluster.settings.partitions));
     flights.push({ asked, sent: send(this.#cluster, server, connection, { command }) });
     if (line.isWatched) return;
     line.isWatched = true;
@@ -89,6 +93,7 @@ export class SenderAhead {
         line.isWatched = flights.length > 0;
         return flights[0]?.sent;
       },
+      turnAt: () => (this.#isAtGateway && line.partitions.size > 1 ? line.heardAt : undefined),
       giveUp: (isOwed) => this.#giveUp(line, isOwed),
     });
   }
@@ -96,6 +101,7 @@ export class SenderAhead {
   #hear(line: Line, reply: Reply): void {
     const flight = line.flights.shift();
     if (flight === undefined) return;
+    line.heardAt = this.#cluster.world.now;
     this.#workload.hear(flight.asked, reply);
     const outcome = asReadAt(flight.sent.answered(reply), outcomeOf(reply));
     this.#workload.note(line.name, flight.asked, outcome);
@@ -129,6 +135,8 @@ export class SenderAhead {
       flights: [],
       isLeft: false,
       isWatched: false,
+      heardAt: 0,
+      partitions: new Set(),
       name: `${this.#isAtGateway ? 'gateway' : 'direct'}-ahead${this.#workload.nextConnection()}`,
       connection: connect(this.#cluster, server, (reply) => {
         this.#hear(line, reply);

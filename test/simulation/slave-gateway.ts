@@ -68,6 +68,7 @@ class WithinSlave implements Within {
         };
         return { ...client, command };
       },
+      look: (read, hear) => local.look(read, hear),
       readsFor: (figures) => local.readsFor(figures),
       unwatch: (numbers) => local.unwatch(numbers),
       listen: (isWanted) => local.listen(isWanted),

@@ -5,7 +5,14 @@
  * It is held against what the members really sent, not against what the owner believes that they said. A member that
  * lacks space still agrees to writes that need none, such as EXPIRE, so only a veto counts as a no here.
  */
-import { ABANDONED, databaseOf, isFieldNote, isOfTransaction, type SlaveId } from '../../src/common/ids.ts';
+import {
+  ABANDONED,
+  databaseOf,
+  isFieldNote,
+  isOfTransaction,
+  type SlaveId,
+  SWAPS,
+} from '../../src/common/ids.ts';
 import { invariant } from '../../src/common/invariant.ts';
 import type { Effect } from '../../src/redis/keyspace/entry.ts';
 import { isDecisionKey, isLockKey } from '../../src/redis/keyspace/locks/records.ts';
@@ -16,8 +23,9 @@ import { isOpen, type Replica } from '../../src/slave/replication/replica.ts';
 const isSettling = ({ kind, key }: Effect): boolean =>
   isOfTransaction(key) && (kind === 'delete' || !(isLockKey(key) || isDecisionKey(key)));
 
-/** A paged value that is deleted, or has expired, leaves notes of its abandoned pages. */
-const putsValue = ({ kind, key }: Effect): boolean => kind === 'put' && databaseOf(key) !== ABANDONED;
+/** Deletions leave notes of abandoned pages, and change the map once a discarded database is empty. */
+const putsValue = ({ kind, key }: Effect): boolean =>
+  kind === 'put' && ![ABANDONED, SWAPS].includes(databaseOf(key));
 
 export class VoteInvariants {
   /** By partition, epoch and number: who has agreed. */

@@ -106,7 +106,6 @@ export const fromSlaves: fc.Arbitrary<FromSlave> = fc.oneof(
     }),
   }),
   fc.record({ ...kind('vetoing'), isOn: fc.boolean() }),
-  fc.record({ ...kind('cross-slot'), command: phrases, client: phrases }),
   fc.record(kind('hand-over')),
   fc.record({ ...kind('fatal-command'), command: fc.nat() }),
   fc.record(kind('step-down')),

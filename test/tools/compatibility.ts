@@ -25,11 +25,10 @@ export function differenceRows(): Rows {
   ];
 }
 
-function remarkOf({ name, kind, splits, remark, subcommands = [] }: CommandSpec): string {
+function remarkOf({ name, remark, subcommands = [] }: CommandSpec): string {
   const words = subcommands.map((spec) => `\`${spec.name.slice(name.length + 1).toUpperCase()}\``);
   return [
     ...(words.length > 0 ? [words.join(', ')] : []),
-    ...(splits && kind === 'write' ? ['in a ring, [atomic per partition](#keys-in-several-partitions)'] : []),
     ...[remark, ...subcommands.map((spec) => spec.remark)].filter((text) => text !== undefined),
   ].join('; ');
 }

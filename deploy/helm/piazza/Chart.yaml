@@ -2,6 +2,6 @@ apiVersion: v2
 name: piazza
 description: A key-value store for Redis clients that loses no write when a machine dies
 type: application
-version: 0.6.0-alpha.1
-appVersion: 0.6.0-alpha.1
+version: 0.6.0-beta.1
+appVersion: 0.6.0-beta.1
 kubeVersion: '>=1.27.0-0'

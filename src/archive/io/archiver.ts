@@ -198,7 +198,7 @@ export class Archiver {
       const name = segmentName(segment);
       const bytes = await spool.read(segment);
       if (bytes !== undefined && isIntact(name, bytes))
-        return { segment, tracks: (await unseal(name, bytes, segmentShape, archive.key)).head.tracks };
+        return { segment, head: (await unseal(name, bytes, segmentShape, archive.key)).head };
     }
     return undefined;
   }
@@ -215,7 +215,7 @@ export class Archiver {
     const bytes = (await archive.bucket.get(name)) ?? Buffer.alloc(0);
     try {
       const { head } = await unseal(name, bytes, segmentShape, archive.key);
-      return head.cluster === cluster ? { segment, tracks: head.tracks } : undefined;
+      return head.cluster === cluster ? { segment, head } : undefined;
     } catch (error) {
       if (!(error instanceof ArchiveError)) throw error;
       log.warn(`the log cannot go on from the newest segment: ${error.message}`);

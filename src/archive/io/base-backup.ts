@@ -78,7 +78,9 @@ export class BaseBackup {
       this.#showProgress();
     }
     if (this.#heldBytes > 0) await this.#putPart();
-    await this.#until(() => this.#reader.usableAt !== undefined);
+    await this.#until(
+      () => this.#reader.usableAt !== undefined && recorder.hasInstantWith(this.#reader.highest),
+    );
     const usableAt = Math.max(this.#reader.usableAt ?? 0, gateways.now());
     recorder.wantedUpTo = Math.max(recorder.wantedUpTo, usableAt);
     await this.#until(() => this.#deps.uploadedUpTo() >= usableAt);

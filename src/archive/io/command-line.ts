@@ -49,6 +49,10 @@ const READ_OPTIONS = {
 
 const DUMP_OPTIONS = {
   at: { ...valued('the time, with a zone: 2026-12-26T14:03:11Z'), defaultDescription: 'the latest' },
+  'by-clocks': {
+    type: 'boolean',
+    describe: 'end each partition of a ring at the time by its clock, which is not one instant',
+  },
   for: {
     choices: ['redis', 'valkey'],
     describe: 'the server that will load the dump; matters only if hash fields expire, and Piazza loads both',
@@ -158,6 +162,7 @@ function withCommands(parser: Argv, world: World, verdict: Verdict): Argv {
         const options = {
           path: plainArg(args.file),
           at: timeOf('at', args.at),
+          isByClocks: args['by-clocks'] === true,
           dir: args.dir,
           family: args.for,
           hasUsers: args['without-users'] !== true,

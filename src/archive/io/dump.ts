@@ -20,7 +20,7 @@ import {
 import { withScratch } from './scratch.ts';
 import { writeTables } from './tables-dump.ts';
 import { timeText } from './times.ts';
-import { MAY_BE_TORN } from '../../transfer/snapshot/participation.ts';
+import { NOT_ONE_INSTANT } from '../../transfer/snapshot/cut.ts';
 
 export interface DumpFile {
   readonly path: string;
@@ -32,6 +32,8 @@ export interface DumpFile {
 export interface DumpOptions extends DumpFile {
   /** The time to restore. By default, the latest. */
   readonly at: number | undefined;
+  /** Whether each partition of a ring ends at that time by its clock, instead of at a cut. */
+  readonly isByClocks: boolean;
   readonly hasUsers: boolean;
   readonly hasFunctions: boolean;
 }
@@ -49,18 +51,21 @@ interface Replayed {
 export async function dump(reader: RestoreContext, options: DumpOptions): Promise<Dump> {
   const catalog = await catalogOf(reader);
   const { at, bases } = basesFor(catalog, options.at);
+  const ending = options.isByClocks ? 'clocks' : options.at === undefined ? 'last-cut' : 'cut';
   // Open the output before the long replay, so that a wrong path is reported at once.
   const sink = await reader.world.openSink(options.path, true);
   try {
     for (const [index, backup] of bases.entries()) {
       const made = await withScratch(options.dir, async (store) => {
-        const replay = await replayWhole(store, reader, { catalog, backup, at }).catch((error: unknown) => {
-          const isLast = index === bases.length - 1;
-          if (isLast || !(error instanceof ArchiveError) || error.kind !== 'refused') throw error;
-          reader.world.complain(
-            `piazza-archive: ${error.message}: trying the one before ${baseName(backup.base)}`,
-          );
-        });
+        const replay = await replayWhole(store, reader, { catalog, backup, at, ending }).catch(
+          (error: unknown) => {
+            const isLast = index === bases.length - 1;
+            if (isLast || !(error instanceof ArchiveError) || error.kind !== 'refused') throw error;
+            reader.world.complain(
+              `piazza-archive: ${error.message}: trying the one before ${baseName(backup.base)}`,
+            );
+          },
+        );
         if (replay === undefined) return undefined;
         const written = await write(reader, sink, { store, replay, at }, options);
         return { ...written, at, lacks: [...omissionsOf(replay, options), ...doubtsOf(replay, options)] };
@@ -93,11 +98,19 @@ function omissionsOf({ settings }: Replay, { hasUsers, hasFunctions }: DumpOptio
   );
 }
 
-function doubtsOf(replay: Replay, { at }: DumpOptions): readonly string[] {
-  const doubts = [...differencesOf(replay), ...(replay.isTorn ? [`the dump ${MAY_BE_TORN}`] : [])];
-  if (at === undefined || !replay.isMisdated) return doubts;
-  const line = `a clock has jumped around ${timeText(at)}, so the dump may be of another time: look with "changes"`;
-  return [...doubts, line];
+function doubtsOf(replay: Replay, { at, isByClocks }: DumpOptions): readonly string[] {
+  const isTorn = !isByClocks && (replay.isTorn || replay.isByClocks);
+  const doubts = [...differencesOf(replay), ...(isTorn ? [`the dump ${NOT_ONE_INSTANT}`] : [])];
+  if (at === undefined) return doubts;
+  if (replay.isBehind)
+    doubts.push(
+      `the dump lacks the writes just before ${timeText(at)}, since the archiver got no cut of the ring then. It is of the last instant that it got; --by-clocks has those writes, but is not of one instant`,
+    );
+  if (replay.isMisdated)
+    doubts.push(
+      `a clock has jumped around ${timeText(at)}, so the dump may be of another time: look with "changes"`,
+    );
+  return doubts;
 }
 
 function write(

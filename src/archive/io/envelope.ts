@@ -16,7 +16,8 @@ import { REFUSED, type Shape } from '../../common/wire/shape.ts';
 import { ArchiveError } from '../error.ts';
 import type { Head } from '../objects.ts';
 
-export const FORMAT = 1;
+/** Format 2 adds the cuts of a ring, without which a replay would tear rounds. */
+export const FORMAT = 2;
 
 const MAGIC = Buffer.from('PZAR');
 const LEAD_BYTES = MAGIC.length + 2;
@@ -91,7 +92,7 @@ export async function unseal<Its extends Head>(
     throw refusal(
       'was altered: it does not match its checksum. Without it, "list" says what can be restored',
     );
-  if (bytes[MAGIC.length] !== FORMAT) throw refusal(LATER_VERSION);
+  if (bytes.readUInt8(MAGIC.length) > FORMAT) throw refusal(LATER_VERSION);
   if (bytes[MAGIC.length + 1] !== Number(key !== undefined))
     throw refusal(
       key === undefined ? 'is encrypted: give --key-file' : 'is not encrypted, though a key is given',

@@ -4,6 +4,8 @@
  *
  *     a task for each slave ─► the follower ─► a segment, each second or 8 MiB ─► sealed ─► the spool
  *
+ * In a ring, another task asks for cuts, which the segments record (`cuts.ts`).
+ *
  * While uploads are backed up, segments are cut less often and grow larger. Otherwise a bucket that takes over a second
  * per upload would never catch up.
  *
@@ -13,11 +15,15 @@
 import type { Log } from '../../common/io/log.ts';
 import { aliveIn, type ArchiveView } from '../../common/message/archive.ts';
 import { bytesText } from '../../common/text/amounts.ts';
+import { askForCut } from '../../transfer/snapshot/cut.ts';
+import { Cuts } from '../cuts.ts';
 import { ArchiveError } from '../error.ts';
 import { LogTailer, positionsOf } from '../log-tailer.ts';
 import {
   CLOCK_ERROR_MS_MAX,
+  completeOf,
   type Head,
+  latestOf,
   type SegmentHead,
   type Settings,
   spanning,
@@ -43,6 +49,9 @@ const VIEW_MS = 1_000;
  */
 const STALLED_MS = 3_000;
 
+/** How often a ring whose logs grow is asked for a cut. A dump may lack the writes of one second before its time. */
+const RING_CUT_MS = 700;
+
 const SEGMENT_MS = 1_000;
 const IDLE_SEGMENT_MS = 10_000;
 const SEGMENT_BYTES = 8 << 20;
@@ -65,6 +74,7 @@ const SPOOLED_MAX = 100_000;
 const NOTES_MAX = 100;
 
 const VIEW = 'asking for the view';
+const RING_CUT = 'asking for a cut';
 
 export interface RecorderDeps {
   readonly gateways: Gateways;
@@ -80,7 +90,7 @@ export interface RecorderDeps {
 /** The last segment of an earlier run, from which recording resumes. */
 export interface Resumed {
   readonly segment: ArchiveSegment;
-  readonly tracks: readonly Track[];
+  readonly head: Pick<SegmentHead, 'tracks' | 'cuts'>;
 }
 
 interface Unwritten {
@@ -88,9 +98,6 @@ interface Unwritten {
   readonly head: SegmentHead;
   readonly payload: readonly Buffer[];
 }
-
-export const completeOf = (tracks: readonly Track[]): number =>
-  tracks.reduce((earliest, { complete }) => Math.min(earliest, complete), Infinity);
 
 export class Recorder {
   /** Replaced by a new follower after a gap, that is, when no slave has the next log entries any more. */
@@ -102,6 +109,9 @@ export class Recorder {
   /** Segments are cut at the normal rate, even without writes, until they cover this time. */
   wantedUpTo = 0;
   readonly #deps: RecorderDeps;
+  /** The cuts of the current follower's logs. Undefined with one partition, where every log position is an instant. */
+  #cuts: Cuts | undefined;
+  #ringCutAskedAt = -Infinity;
   #isHurried = false;
   #view: ArchiveView;
   #last: ArchiveSegment | undefined;
@@ -122,10 +132,14 @@ export class Recorder {
   constructor(deps: RecorderDeps, view: ArchiveView, resumed: Resumed | undefined) {
     this.#deps = deps;
     this.#view = view;
-    this.tailer = new LogTailer(view, resumed?.tracks);
+    this.tailer = new LogTailer(view, resumed?.head.tracks);
+    if (view.members.length > 1)
+      this.#cuts = new Cuts(
+        resumed && { cut: resumed.head.cuts?.at(-1), complete: resumed.segment.complete },
+      );
     this.#last = resumed?.segment;
     this.#parent = resumed?.segment.id ?? NO_PARENT;
-    this.#stored = resumed?.tracks ?? [];
+    this.#stored = resumed?.head.tracks ?? [];
   }
 
   get head(): Head {
@@ -142,6 +156,12 @@ export class Recorder {
     this.#deps.gateways.beginAt(this.#last?.cutAt ?? 0);
     loops.start(VIEW, () => this.#refreshView());
     loops.start('writing the spool', () => this.#write());
+    if (this.#cuts !== undefined) loops.start(RING_CUT, () => this.#askForRingCut());
+  }
+
+  /** Whether the archived logs can be restored to an instant that has all these entries. */
+  hasInstantWith(seqs: readonly number[]): boolean {
+    return this.#cuts?.reaches(seqs, this.tailer.tracks) ?? true;
   }
 
   /** Called when the archiver stops, to get everything up to this time into the spool without delay. */
@@ -164,9 +184,10 @@ export class Recorder {
   /** Ends a segment now. */
   cut(): void {
     const { frames, payload, tracks, misdated: found } = this.tailer.cut();
-    const complete = completeOf(tracks);
-    const latest = tracks.reduce((most, { time }) => Math.max(most, time), 0);
-    const cutAt = Math.max(complete, latest, this.tailer.locatedAt, (this.#last?.cutAt ?? 0) + 1);
+    const complete = this.#restorableUpTo;
+    const cuts = this.#cuts?.take(tracks);
+    const latest = latestOf(tracks);
+    const cutAt = Math.max(completeOf(tracks), latest, this.tailer.locatedAt, (this.#last?.cutAt ?? 0) + 1);
     const segment = { cutAt, complete, id: this.nextId, parent: this.#parent };
     const covered = { from: this.#last?.complete ?? complete, to: cutAt };
     const misdated = this.#isClockUnsteady() ? spanning(found, covered) : found;
@@ -175,7 +196,7 @@ export class Recorder {
     this.#unwritten.push({
       segment,
       payload,
-      head: { ...this.head, frames, tracks, settings, earlierSettings, misdated },
+      head: { ...this.head, frames, tracks, cuts, settings, earlierSettings, misdated },
     });
     this.wantedUpTo = Math.max(this.wantedUpTo, latest);
     this.firstCutAt ??= cutAt;
@@ -184,6 +205,25 @@ export class Recorder {
     this.#parent = segment.id;
     this.#notes = this.#notes.filter(({ time }) => time > cutAt);
     this.nextId = newId();
+  }
+
+  get #restorableUpTo(): number {
+    const { tracks } = this.tailer;
+    return this.#cuts?.upTo(tracks) ?? completeOf(tracks);
+  }
+
+  async #askForRingCut(): Promise<number> {
+    const { gateways } = this.#deps;
+    const { tracks, isLocated } = this.tailer;
+    const cuts = this.#cuts;
+    const askedAt = gateways.now();
+    const isAwaited = this.#isHurried && this.#ringCutAskedAt < this.wantedUpTo;
+    const isDue = isAwaited || askedAt - this.#ringCutAskedAt >= RING_CUT_MS;
+    if (!isDue || !isLocated || cuts?.isWanted(tracks) !== true) return LOOK_MS;
+    const seqs = await gateways.use(RING_CUT, (context) => askForCut(context, tracks.length));
+    cuts.add({ seqs, askedAt, heardAt: gateways.now() });
+    this.#ringCutAskedAt = askedAt;
+    return LOOK_MS;
   }
 
   /** Whether the archive's clock has jumped forward since the last call, or is ahead of the servers' wall clocks. */
@@ -267,6 +307,7 @@ export class Recorder {
     this.#deps.log.warn(`the archive has a gap: ${why}. It goes on from a new base backup`);
     this.cut();
     this.tailer = new LogTailer(this.#view);
+    this.#cuts &&= new Cuts();
     this.firstCutAt = undefined;
     this.#parent = NO_PARENT;
   }
@@ -276,7 +317,7 @@ export class Recorder {
     if (!tailer.isLocated) return false;
     if (this.firstCutAt === undefined || this.#last === undefined) return true;
     const { complete } = this.#last;
-    if (tailer.bytes === 0 && completeOf(tailer.tracks) <= complete) return false;
+    if (tailer.bytes === 0 && this.#restorableUpTo <= complete) return false;
     const isIdle = tailer.bytes === 0 && complete >= this.wantedUpTo;
     const longestMs = Math.max(IDLE_SEGMENT_MS, 2 * this.#deps.uploadMs());
     const everyMs = isIdle ? longestMs : Math.min(longestMs, SEGMENT_MS * this.#waiting + this.#lagMs);

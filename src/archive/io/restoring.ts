@@ -7,8 +7,16 @@ import { counted } from '../../common/text/amounts.ts';
 import type { World } from '../../transfer/context.ts';
 import { barText, ProgressBar } from '../../transfer/progress.ts';
 import type { Catalog, UsableBackup } from '../catalog.ts';
+import { cutFor } from '../cuts.ts';
 import { ArchiveError } from '../error.ts';
-import { type Head, manifestShape, partShape, segmentShape } from '../objects.ts';
+import {
+  type Head,
+  type Manifest,
+  manifestShape,
+  partShape,
+  type RingCut,
+  segmentShape,
+} from '../objects.ts';
 import { Replay } from '../replay.ts';
 import type { Shape } from '../../common/wire/shape.ts';
 import type { Archive } from './archive.ts';
@@ -152,16 +160,37 @@ export interface RestorePlan {
   readonly catalog: Catalog;
   readonly backup: UsableBackup;
   readonly at: number;
+  /**
+   * Where the logs of a ring end: at the last cut before `at`, which is the default; at the last cut that the archive
+   * has; or each by its clock.
+   */
+  readonly ending?: 'cut' | 'last-cut' | 'clocks';
+}
+
+/** The cut that a replay must reach. Undefined for one partition, and before the archive's first cut. */
+async function ringCutOf(
+  { archive }: RestoreContext,
+  { catalog, backup, at, ending }: RestorePlan,
+  { highest }: Manifest,
+): Promise<RingCut | undefined> {
+  if (ending === 'clocks' || highest.length === 1) return undefined;
+  for (const segment of catalog.logOf(backup, at).toReversed()) {
+    const { cuts } = (await archive.read(segmentName(segment), segmentShape)).head;
+    const cut = cuts && cutFor(cuts, ending === 'last-cut' ? Infinity : at, highest);
+    if (cuts === undefined || cut !== undefined) return cut;
+  }
+  return undefined;
 }
 
 export async function replayInto(
   scratch: DiskScratch,
   reader: RestoreContext,
-  { catalog, backup, at }: RestorePlan,
+  plan: RestorePlan,
   cut?: ConsistentCut,
 ): Promise<Replay> {
+  const { catalog, backup, at } = plan;
   const { head: manifest } = await reader.archive.read(baseName(backup.base), manifestShape);
-  const replay = new Replay(scratch, manifest, at, cut);
+  const replay = new Replay(scratch, manifest, at, cut ?? (await ringCutOf(reader, plan, manifest)));
   const checked = <Its extends Head>(head: Its): Its => {
     if (head.cluster !== manifest.cluster) throw new ArchiveError('it is of another cluster');
     return head;
@@ -179,13 +208,14 @@ export async function replayInto(
   return replay;
 }
 
-/** Like `replayInto`, but each cross-partition transaction ends up whole or absent (Y9). */
+/** Like `replayInto`, but each transaction of 0.5.0 ends up whole or absent (A14). */
 export async function replayWhole(
   scratch: DiskScratch,
   reader: RestoreContext,
   plan: RestorePlan,
 ): Promise<Replay> {
   const first = await replayInto(scratch, reader, plan);
+  if (first.ringCut !== undefined) return first;
   const cut = first.betterCut();
   if (cut !== undefined) scratch.clear();
   const replay = cut === undefined ? first : await replayInto(scratch, reader, plan, cut);

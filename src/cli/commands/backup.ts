@@ -24,13 +24,13 @@ const RATE_MIN = 1 << 20;
 export const backup: Command = (parser, run) =>
   parser.command(
     'backup <file>',
-    'Write every key to a Redis dump, each partition as of one instant; - writes to standard output',
+    'Write every key to a Redis dump, as of one instant; - writes to standard output',
     (args) =>
       args
         .positional('file', { type: 'string', demandOption: true, describe: 'the file, or -' })
         .option('exact', {
           type: 'boolean',
-          describe: 'everything as of one instant; writes wait for it, 200 ms at most',
+          describe: 'everything as of one instant, which is the default',
         })
         .option('without-lost', {
           type: 'boolean',
@@ -66,7 +66,6 @@ export const backup: Command = (parser, run) =>
       run(ofAllDatabases(global), (context) => {
         if (salvage && isExact) throw new UsageError('--salvage cannot be combined with --exact');
         return backUpAndReport(context, plainArg(file), {
-          isExact,
           hasUsers: noUsers !== true,
           hasFunctions: noFunctions !== true,
           family: familyOf(family),

@@ -4,7 +4,7 @@ import type { Status } from '../../common/message/admin.ts';
 import { REPLICATIONS, traits } from '../../common/replication.ts';
 import { slotsOf } from '../../common/slot.ts';
 import { PiazzaError, UsageError } from '../../client/errors.ts';
-import { tornLines } from '../../status/text/transactions-text.ts';
+import { tornLines } from '../../status/text/rounds-text.ts';
 import { plainArg } from '../value-escaping.ts';
 import { exit } from '../world.ts';
 import { type Command, type Context, printJson } from './command.ts';

@@ -39,12 +39,8 @@ function barsOf(spans: readonly Span[]): readonly Bar[] {
   return bars;
 }
 
-function nameOf({ by, partition, epoch }: Span): string {
-  if (partition === undefined) return by;
-  return epoch === undefined
-    ? `${by}, host partition ${partition}`
-    : `${by}, partition ${partition}, epoch ${epoch}`;
-}
+const nameOf = ({ by, partition, epoch }: Span): string =>
+  partition === undefined || epoch === undefined ? by : `${by}, partition ${partition}, epoch ${epoch}`;
 
 /** Draws one bar. `from` and `length` are fractions of the total time. */
 function drawn(from: number, length: number): string {

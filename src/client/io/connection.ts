@@ -16,9 +16,9 @@ import { invariant } from '../../common/invariant.ts';
 import type { Reply } from '../../common/reply.ts';
 import { ClientConnection, type Entry } from '../../redis/resp/io/client-connection.ts';
 import { decodeReply } from '../../redis/resp/scanner.ts';
-import { encodeCommand } from '../../redis/resp/writer.ts';
 import type { Address } from '../../common/address.ts';
 import type { Args } from '../args.ts';
+import { CommandWriter } from './command-writer.ts';
 
 /** The limit on unanswered commands. Reaching it means that the server hangs, or the caller does not await replies. */
 const EXCHANGES_MAX = 10_000;
@@ -45,6 +45,7 @@ type Stage = 'connecting' | 'open' | 'closed';
 export class Connection {
   readonly address: Address;
   readonly #wire: ClientConnection;
+  readonly #writer: CommandWriter;
   /** While connecting, the commands that wait to be sent. Once open, the commands that wait for their replies. */
   readonly #pending = new Deque<Pending>();
   #stage: Stage = 'connecting';
@@ -61,6 +62,7 @@ export class Connection {
         closed: (why) => this.#onClosed(why),
       },
     );
+    this.#writer = new CommandWriter(this.#wire);
   }
 
   /** Whether the connection accepts new exchanges. */
@@ -134,7 +136,7 @@ export class Connection {
 
   #write({ args, exchange }: Pending): void {
     exchange?.sent();
-    this.#wire.send(encodeCommand(args));
+    this.#writer.write(args);
   }
 
   #onReplies(replies: readonly Buffer[]): void {

@@ -7,8 +7,8 @@ export const pipelineSettings = {
     option: 'pipeline-order',
     group: 'Advanced',
     choices: ['partition', 'connection'],
-    preset: 'partition',
+    preset: 'connection',
     what: "within what a pipeline at this server's gateway takes effect in order",
-    why: 'connection: as in Redis, but a command for another partition waits for the replies before it. It has no effect with one partition.',
+    why: 'connection: as in Redis. partition: scattered pipelines are faster, but commands on different partitions may pass each other. It has no effect with one partition.',
   },
 } as const satisfies Settings;

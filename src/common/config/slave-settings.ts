@@ -184,7 +184,7 @@ export const slaveSettings = {
     max: 1_099_511_627_776,
     unit: 'bytes',
     isMemoryValue: true,
-    what: 'memory for all search indexes, such as 500mb or 2gb; 0: a quarter of the memory',
+    what: 'memory for all indexes of search and of vector sets, such as 500mb or 2gb; 0: a quarter of the memory',
     why: 'An index that outgrows it answers `LIMIT`, and writes go on.',
   },
   vectorGraphs: {
@@ -193,7 +193,7 @@ export const slaveSettings = {
     group: 'Advanced',
     choices: ['no', 'yes'],
     preset: 'yes',
-    what: 'whether large `HNSW` fields get graphs',
+    what: 'whether large `HNSW` fields and vector sets get graphs',
     why: 'Without them, vector queries are exact and slower.',
   },
   backlogSizeBytes: {

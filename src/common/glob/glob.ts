@@ -30,6 +30,10 @@ export function matcherOf(pattern: string): (text: string) => boolean {
   return (text) => matchesInFewSteps(pattern, text) ?? (compiled ??= new CompiledGlob(pattern)).matches(text);
 }
 
+/** The first position from `from` on at which the element that begins with `sign` may match, or -1. */
+const nextStart = (sign: string, text: string, from: number): number =>
+  sign === '?' || sign === '[' || sign === '\\' ? from : text.indexOf(sign, from);
+
 /** Matches by backtracking. Returns undefined if that would take more than `STEPS_MAX` steps. */
 function matchesInFewSteps(pattern: string, text: string): boolean | undefined {
   noteProgress();
@@ -56,7 +60,8 @@ function matchesInFewSteps(pattern: string, text: string): boolean | undefined {
       at = next;
       index += 1;
     } else if (behindStar > 0) {
-      behindTaken += 1;
+      behindTaken = nextStart(pattern.charAt(behindStar), text, behindTaken + 1);
+      if (behindTaken === -1) return false;
       at = behindStar;
       index = behindTaken;
     } else {

@@ -276,9 +276,7 @@ export interface ClusterEvent {
   readonly text: string;
   /** The fields from which `text` is rendered. Left out for a plain text, and in events that old releases stored. */
   readonly parts?: readonly PhrasePart[];
-  /**
-   * A short form of `text` for diagnostics: why a slave was refused, or the command and client of a CROSSSLOT error.
-   */
+  /** Why a slave was refused, in short, for diagnostics. */
   readonly brief?: string;
   /** Left out if the event does not concern a particular slave. */
   readonly slave?: string;
@@ -338,6 +336,7 @@ export type EventKind =
   | 'server-down'
   | 'server-up'
   | 'login-refused'
+  // Only events that old releases stored have this kind.
   | 'cross-slot'
   | 'archive-gap'
   | 'ordered';

@@ -166,7 +166,6 @@ const partReply = record({
   /** How long the archiver should wait before it asks for another part. */
   restMs: whole,
 });
-export type PartReply = TypeOf<typeof partReply>;
 
 const archiveReply = record({
   /** The slave's wall clock. */

@@ -26,7 +26,6 @@ export const TYPES = {
   'users-heard': TO_SERVER,
   users: FROM_SERVER,
   'login-refused': TO_SERVER,
-  'cross-slot': TO_SERVER,
   request: TO_SERVER,
   reply: FROM_SERVER,
   vetoing: TO_SERVER,

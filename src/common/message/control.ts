@@ -314,7 +314,6 @@ export const fromSlave = union({
    * Standbys send this message, too.
    */
   request: { number: count, by: phrase, words: args },
-  'cross-slot': { command: phrase, client: phrase },
   /** The slave has applied this version of the users and functions. */
   'users-heard': { version: count },
   /** The slave's last process has died of the command with this fingerprint (B4). */

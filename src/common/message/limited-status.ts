@@ -1,18 +1,11 @@
-/** The status for a user who is limited to some keys. It names no search index or key, which may be another's. */
+/** The status for a user who is limited to some keys. It names no search index, which may be another's. */
 import type { Reply } from '../reply.ts';
 import type { Status } from './admin.ts';
-import type { Usage } from './usage.ts';
 
 export const limitedStatus = (status: Status): Status => ({
   ...status,
-  slaves: status.slaves.map(({ indexes: _, ...slave }) => withoutKey(slave)),
-  machines: status.machines.map((machine) => ({ ...machine, servers: machine.servers.map(withoutKey) })),
+  slaves: status.slaves.map(({ indexes: _, ...slave }) => slave),
 });
-
-function withoutKey<Process extends { readonly usage?: Usage | undefined }>(one: Process): Process {
-  if (one.usage?.largeCopy === undefined) return one;
-  return { ...one, usage: { ...one.usage, largeCopy: { ...one.usage.largeCopy, key: undefined } } };
-}
 
 /** The same for the reply to `PIAZZA STATUS`. Fields of a later version pass unchanged. */
 export function limitedStatusReply(reply: Reply): Reply {

@@ -1,6 +1,13 @@
-/** The error by which a slave tells a backup to take all snapshots together (Y9). */
-export const NEEDS_BARRIER =
-  "this ring now has transactions over several partitions: begin again, with the piazza-client of the servers' version";
+/** What slaves, gateways and backups must agree on about snapshots (`slave/serving/backup/snapshots.ts`). */
+import { isName, type SlaveId, slaveId } from '../ids.ts';
+
+/** A snapshot's name ends with its slave, by which gateways route the commands that read it. */
+export const snapshotNameOf = (unique: string, slave: SlaveId): string => `${unique}@${slave}`;
+
+export function holderIn(name: string): SlaveId | undefined {
+  const [, slave = ''] = name.split('@');
+  return isName(slave) ? slaveId(slave) : undefined;
+}
 
 /** The error of a slave that has no room for another snapshot. */
 export const TOO_MANY_BACKUPS =

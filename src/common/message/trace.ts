@@ -38,7 +38,7 @@ export type Mark = TypeOf<typeof mark>;
 const span = record({
   /** The process that measured the span. */
   by: phrase,
-  /** A slave's span has a partition and an epoch. That of a cross-partition transaction has only its host. */
+  /** A slave's span has a partition and an epoch. */
   partition: optional(ms),
   epoch: optional(ms),
   tookMs: ms,

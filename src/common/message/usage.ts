@@ -15,7 +15,7 @@ import {
   text,
   type TypeOf,
 } from '../wire/shape.ts';
-import { largeCopy, lockUsage, transactionCounts } from './transaction-usage.ts';
+import { roundUsage, sealUsage, transactionCounts } from './round-usage.ts';
 
 export const USAGE_EVERY_MS = 2_000;
 
@@ -85,10 +85,8 @@ export const usage = record({
   guards,
   /** The host names of peers for which DNS does not work. Omitted if there are none. */
   dns: optional(list(troubledName, NAMES_MAX)),
-  /** The cross-partition transactions of the process's gateway. Omitted without a gateway, or with one partition. */
+  /** Work over several partitions at the process's gateway. Omitted without a gateway, or with one partition. */
   transactions: optional(transactionCounts),
-  /** Omitted unless one of these transactions has copied 1 MiB in the last hour. */
-  largeCopy: optional(largeCopy),
   /** The file system of the server's directory. Omitted if there is no directory, or it cannot be read. */
   disk: optional(record<Space>({ totalBytes: bytes, freeBytes: bytes, freeInodes: optional(bytes) })),
   /**
@@ -104,8 +102,9 @@ export const usage = record({
   appliedRecords: optional(count),
   /** The records of flushed or wiped tables that are still to be deleted. */
   leftoverRecords: optional(count),
-  /** Omitted with one partition. */
-  locks: optional(lockUsage),
+  /** Both are omitted with one partition. */
+  rounds: optional(roundUsage),
+  seals: optional(sealUsage),
   /** Scripts whose writes were rolled back after an error. */
   undoneScripts: optional(count),
   evictedKeys: optional(count),

@@ -18,6 +18,13 @@ export class Deque<Item> {
     this.#items.push(item);
   }
 
+  /** Puts these items before all others. */
+  prepend(items: readonly Item[]): void {
+    if (items.length === 0) return;
+    this.#items = [...items, ...this];
+    this.#front = 0;
+  }
+
   /**
    * Inserts an item in sort order, searching from the end: it goes before the trailing items that `belongsBehind`
    * accepts.

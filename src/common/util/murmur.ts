@@ -6,6 +6,8 @@ const FACTOR_64 = 0xc6a4a7935bd1e995n;
 const multiplied = (word: bigint): bigint => BigInt.asUintN(64, word * FACTOR_64);
 const folded = (word: bigint): bigint => word ^ (word >> 47n);
 
+const lastWord = new DataView(new ArrayBuffer(8));
+
 /** MurmurHash64A. */
 export function murmur64(bytes: Buffer, seed: bigint): bigint {
   const tail = bytes.length - (bytes.length % 8);
@@ -14,8 +16,11 @@ export function murmur64(bytes: Buffer, seed: bigint): bigint {
     noteWork();
     hash = multiplied(hash ^ multiplied(folded(multiplied(bytes.readBigUInt64LE(at)))));
   }
-  if (tail < bytes.length)
-    hash = multiplied(hash ^ Buffer.concat([bytes.subarray(tail)], 8).readBigUInt64LE());
+  if (tail < bytes.length) {
+    for (let at = 0; at < 8; at += 1)
+      lastWord.setUint8(at, tail + at < bytes.length ? bytes.readUInt8(tail + at) : 0);
+    hash = multiplied(hash ^ lastWord.getBigUint64(0, true));
+  }
   return folded(multiplied(folded(hash)));
 }
 

@@ -9,13 +9,11 @@ interface Library {
   readonly xxh3: Readonly<Record<'xxh64' | 'xxh128', (bytes: Buffer) => bigint>>;
 }
 
-const load = createRequire(import.meta.url);
+/** The native library is loaded on demand, because most processes never need it. */
+const library: Partial<{ xxh3: Library['xxh3'] }> = {};
 
-/**
- * Loads the native library on demand, because most processes never need it; Node then caches it. The cast declares the
- * functions that are used.
- */
-const loaded = (): Library['xxh3'] => (load('@node-rs/xxhash') as Library).xxh3;
+const loaded = (): Library['xxh3'] =>
+  (library.xxh3 ??= (createRequire(import.meta.url)('@node-rs/xxhash') as Library).xxh3); // It has these functions.
 
 export const xxh64 = (bytes: Buffer): bigint => loaded().xxh64(bytes);
 

@@ -7,10 +7,8 @@
  *     REREAD step        to any server: hash its users file (`DIGEST`), or send its users to the leader (`DECLARE`)
  *     PAGE …             a page of the leader's HTTP port (`web/proxied-pages.ts`)
  *     TRANSFER           `SENTINEL FAILOVER`
- *     CROSSSLOT command client   reports a cross-slot command for the event log
  */
 import { beginsWith } from '../../common/fault.ts';
-import type { CrossSlot } from '../../common/message/cross-slot.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { orderErrorOf } from '../../common/message/order-errors.ts';
 import { piazzaSubcommandOf } from '../../redis/resp/piazza/subcommands.ts';
@@ -25,11 +23,6 @@ export const rereadForwardedRequestOf = (step: 'DIGEST' | 'DECLARE' | 'NOTHING')
   [REREAD, step].map((arg) => Buffer.from(arg));
 
 export const TRANSFER = 'TRANSFER';
-
-export const CROSS_SLOT = 'CROSSSLOT';
-
-export const crossSlotForwardedRequestOf = ({ command, client }: CrossSlot): readonly Buffer[] =>
-  [CROSS_SLOT, command, client].map((text) => Buffer.from(text));
 
 /**
  * The client's reply to a `PIAZZA …` that was forwarded to the leader. A command that changes the cluster may have

@@ -31,12 +31,7 @@ import { SILENCE_MS } from '../../common/message/servers.ts';
 import { inTime } from './timeout.ts';
 import { replyTimeoutMsOf } from '../state.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
-import {
-  crossSlotForwardedRequestOf,
-  forwardedReplyOf,
-  REREAD,
-  rereadForwardedRequestOf,
-} from './forwarded-requests.ts';
+import { forwardedReplyOf, REREAD, rereadForwardedRequestOf } from './forwarded-requests.ts';
 import type { Observer } from './observer.ts';
 import { OwnGateway, type ServerParts, type Shown } from './own-gateway.ts';
 import { Sentinels } from './sentinels.ts';
@@ -101,7 +96,6 @@ export class FrontEnd {
       info: () => observer.info(),
       slackMs: () => this.#slackMs,
       busyAt: () => leader.busyAt,
-      crossSlot: (news) => void this.admin(crossSlotForwardedRequestOf(news), 'the gateway'),
     };
     const own = {
       meshName,

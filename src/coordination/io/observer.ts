@@ -41,12 +41,13 @@ import { machinesOf, machineStatusOf, zonesAt } from '../reporting/machines.ts';
 import { whyNotSafe, whyNotZoneSafe } from '../reporting/probes.ts';
 import { type CoordinatorStatus, ringPictureOf, statusOf, waitingOf, whereOf } from '../reporting/status.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
-import { CROSS_SLOT, TRANSFER } from './forwarded-requests.ts';
+import { TRANSFER } from './forwarded-requests.ts';
 import type { Leader } from './leader.ts';
 import { PROBE, type Probe, Probes } from './probes.ts';
 import { partsOf, ringText } from '../../common/text/phrase.ts';
 import type { SlotRules } from '../../common/slot-rules.ts';
 import { searchSections } from '../../redis/frontend/info/search-sections.ts';
+import { roundFields } from './round-fields.ts';
 
 export class Observer {
   readonly #runner: CoordinatorRunner;
@@ -147,12 +148,8 @@ export class Observer {
     const first = textOf(args[0]);
     if (first === PROBE) return this.#probes.answer(args.slice(1).map((arg) => textOf(arg)));
     if (first === TRANSFER) return this.#order({ kind: 'transfer' }, by);
-    if (first !== CROSS_SLOT) {
-      const row = piazzaSubcommandOf(textOf(args[1]));
-      return isHandledAt(row, 'leader') ? this.#piazza(row.name, args, by) : undefined;
-    }
-    this.#runner.feed({ kind: 'cross-slot', command: textOf(args[1]), client: textOf(args[2]) });
-    return OK;
+    const row = piazzaSubcommandOf(textOf(args[1]));
+    return isHandledAt(row, 'leader') ? this.#piazza(row.name, args, by) : undefined;
   }
 
   #piazza(name: NameAt<'leader'>, args: readonly Buffer[], by: string): Reply | Promise<Reply> {
@@ -243,7 +240,7 @@ export class Observer {
           ['piazza_partitions_waiting', waiting.partitions],
           ['piazza_partitions_lost', lost?.length ?? 0],
           ['piazza_records_applied', sumOf('appliedRecords')],
-          ...oldLocksFields(alive.map(({ id }) => contacts.get(slaveId(id))?.usage?.locks?.old)),
+          ...roundFields(alive.map(({ id }) => contacts.get(slaveId(id))?.usage)),
           ...slotRulesFields(together),
         ],
       ],
@@ -274,12 +271,6 @@ const alone = (args: readonly Buffer[], answer: () => Buffer): Reply =>
 const utcTimeOf = (at: number): string => new Date(at).toISOString().replace(/.*T(\d+:\d+).*/, '$1 UTC');
 
 const jsonOf = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
-
-/** The sum is left out unless every live slave has reported its count. */
-const oldLocksFields = (counts: readonly (number | undefined)[]): InfoSection[1] =>
-  counts.length > 0 && counts.every((count) => count !== undefined)
-    ? [['piazza_old_locks', counts.reduce((sum, count) => sum + count, 0)]]
-    : [];
 
 /** Blanks separate the rules, since clients split the values of INFO at commas. */
 const slotRulesFields = (rules: SlotRules | undefined): InfoSection[1] =>

@@ -42,18 +42,13 @@ import { orderTransfer } from './transfer.ts';
 import { noteRefusedLogin } from '../settings/users.ts';
 import type { ArchiveReport } from '../../common/message/archive.ts';
 import { noteArchive, noteBackup } from '../reporting/backups.ts';
-import { noteCrossSlot } from '../reporting/cross-slots.ts';
 import { orderVeto } from './veto.ts';
 import { changeText, orderSetting } from '../settings/orders.ts';
 import { named, partitionsPhrase, type Phrase, phrase, ringText } from '../../common/text/phrase.ts';
 
-/** Handles what the gateway passes on: admin commands, CROSSSLOT errors and refused logins. */
-export function onGateway(
-  state: State,
-  input: Input & { kind: 'order' | 'login-refused' | 'cross-slot' },
-): void {
+/** Handles what the gateway passes on: admin commands and refused logins. */
+export function onGateway(state: State, input: Input & { kind: 'order' | 'login-refused' }): void {
   if (input.kind === 'order') onOrder(state, input);
-  else if (input.kind === 'cross-slot') noteCrossSlot(state, input);
   else noteRefusedLogin(state, 'the gateway', input.who);
 }
 

@@ -44,7 +44,6 @@ const partitionsIn: { readonly [K in FromSlave['kind']]: (message: Of<K>) => rea
   'fatal-command': none,
   'users-heard': none,
   'login-refused': none,
-  'cross-slot': none,
   request: none,
   'hand-over': none,
   'step-down': none,

@@ -1,6 +1,8 @@
 /** The slow commands of all servers in one table. */
 import { useState } from 'preact/hooks';
 
+import type { Status } from '../../common/message/admin.ts';
+import { roundsText } from '../../status/text/rounds-text.ts';
 import { typedText } from '../replies.ts';
 import { dateAndTime } from '../io/clock.ts';
 import { useReplies } from '../io/servers.ts';
@@ -29,7 +31,14 @@ const textOf = ({ args, client, server }: Entry): string =>
  * `isOneList` means that the cluster acts as a single Redis, so any one server's reply has all entries. Otherwise each
  * server returns only the commands of its own clients.
  */
-export function SlowLog({ isOneList }: { readonly isOneList: boolean }) {
+export function SlowLog({
+  isOneList,
+  status,
+}: {
+  readonly isOneList: boolean;
+  readonly status: Status | undefined;
+}) {
+  const rounds = status && roundsText(status);
   const [order, setOrder] = useState('newest');
   const [filter, setFilter] = useState('');
   const replies = useReplies(['SLOWLOG', 'GET', ENTRIES]);
@@ -57,6 +66,7 @@ export function SlowLog({ isOneList }: { readonly isOneList: boolean }) {
       replies={replies}
       tools={tools}
     >
+      {rounds !== undefined && <p>Over several partitions, {rounds}.</p>}
       {order === 'grouped' ? (
         <Groups entries={entries} />
       ) : (

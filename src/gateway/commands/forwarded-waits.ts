@@ -1,10 +1,13 @@
 /** Forwards blocking commands to the owners at which they wait. `owner-waits.ts` follows the waits from there on. */
-import type { Partition } from '../../common/ids.ts';
+import { keysIn, type Partition } from '../../common/ids.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
+import { invariant } from '../../common/invariant.ts';
+import { partitionOfKey } from '../../common/slot.ts';
+import { addTo } from '../../common/util/add-to.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import type { SequenceBuffer } from '../../common/util/sequence-buffer.ts';
-import { slotOfKeys } from '../../redis/commands/check.ts';
-import { qualifiedKeysOf } from '../../redis/commands/part.ts';
+import { keysOf, slotOfKeys } from '../../redis/commands/check.ts';
+import { commandOf } from '../../redis/commands/registry.ts';
 import type { Command, Wait } from '../../redis/frontend/blocking/wait.ts';
 import { decodeReply } from '../../redis/resp/decoder.ts';
 import { crossSlot } from '../../redis/resp/errors.ts';
@@ -12,7 +15,7 @@ import type { Ticket } from '../../redis/resp/reply-queue.ts';
 import { encodeCommand } from '../../redis/resp/writer.ts';
 import type { Asker } from '../direct/direct.ts';
 import type { Route } from '../direct/route.ts';
-import { routeCommand } from '../routing.ts';
+import { routeCommand, routedIn } from '../routing.ts';
 import { type Args, type Forwarder, stopping } from './forwarder.ts';
 import type { HeldWrites } from './held-writes.ts';
 import type { NotificationOrder } from './notification-order.ts';
@@ -28,6 +31,12 @@ interface ForwardedWaitsDeps extends Omit<ConstructorParameters<typeof OwnerWait
 /** The client id of the gateway's own commands, which outlast any connection. */
 export const NO_CLIENT = -2;
 
+function commandWith(args: readonly Buffer[]): Command {
+  const spec = commandOf(args[0] ?? EMPTY);
+  invariant(spec !== undefined, 'a part of a blocking command is a command');
+  return { spec, args };
+}
+
 export class ForwardedWaits {
   readonly waits: OwnerWaits;
   readonly #deps: ForwardedWaitsDeps;
@@ -37,12 +46,16 @@ export class ForwardedWaits {
     this.waits = new OwnerWaits({ ...deps, write: (...call) => this.#writeForWaits(...call) });
   }
 
-  spans({ database }: Asker, { spec, args }: Command): boolean {
-    const { forwarder } = this.#deps;
-    return (
-      forwarder.maySpan &&
-      slotOfKeys(qualifiedKeysOf({ spec, args, database }), forwarder.sharding) === crossSlot
-    );
+  partsOf({ database }: Asker, { spec, args }: Command): readonly Command[] | undefined {
+    const { maySpan, sharding } = this.#deps.forwarder;
+    const { blocks } = spec;
+    if (!maySpan || blocks === undefined) return undefined;
+    const keys = keysIn(database, keysOf(spec, args));
+    if (slotOfKeys(keys, sharding) !== crossSlot) return undefined;
+    const places = new Map<Partition, number[]>();
+    for (const [place, key] of (blocks.keys?.(keys) ?? keys).entries())
+      addTo(places, partitionOfKey(key, sharding), place);
+    return Array.from(places.values(), (some) => commandWith(blocks.part(args, some)));
   }
 
   wait(
@@ -57,6 +70,7 @@ export class ForwardedWaits {
       wait.outcome.answer(placed instanceof Failure ? placed : crossSlot);
       return () => undefined;
     }
+    if (wait.isPart === true) return this.#waitAsPart(connection, placed.partition, args, wait);
     const outcome = this.#deps.notificationOrder.reported(
       { mark: connection.mark, reports: 1, isBlocking: true },
       true,
@@ -72,6 +86,17 @@ export class ForwardedWaits {
         client: connection.id,
         commands: [this.#deps.forwarder.routedFor(connection, routed)],
       });
+    });
+  }
+
+  /** A part takes nothing, so it needs no place among its client's commands, and no report for its cache. */
+  #waitAsPart({ database }: Asker, partition: Partition, args: Args, wait: Wait): () => void {
+    return this.waits.begin(partition, wait, (id, ticket) => {
+      const request = this.#deps.tickets.add(ticket);
+      const bytes = encodeCommand(['PIAZZA', 'AWAIT', `${id}`, `${wait.since}`, ...args]);
+      const routed = { kind: 'single', request, write: true, isWait: true, partition, bytes } as const;
+      const commands = [routedIn(database, routed, { isNoTouch: true, mark: undefined })];
+      this.#deps.machine.feed({ kind: 'commands', client: NO_CLIENT, commands });
     });
   }
 

@@ -4,13 +4,17 @@
  */
 import { traits } from '../../common/replication.ts';
 import { crossSlot } from '../../redis/resp/errors.ts';
-import type { CommandSpec } from '../../redis/commands/registry.ts';
+import { spansWhenNumbered } from '../../redis/commands/piazza/once.ts';
+import { type CommandSpec, isLabelQuery, runOf } from '../../redis/commands/registry.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import type { Key } from '../../common/ids.ts';
 import { fault } from '../../common/fault.ts';
 import type { SequenceBuffer } from '../../common/util/sequence-buffer.ts';
 import { Failure } from '../../common/reply.ts';
 import type { Ticket } from '../../redis/resp/reply-queue.ts';
 import type { Request } from '../../redis/resp/request.ts';
 import { encodeCommand } from '../../redis/resp/writer.ts';
+import { isPublish } from '../../redis/frontend/pubsub/transactions.ts';
 import { isScript } from '../../redis/frontend/scripting/script-args.ts';
 import {
   type Client,
@@ -22,10 +26,10 @@ import {
 import type { OwnerStep, Queued } from '../../redis/frontend/transactions/transaction.ts';
 import type { View } from '../../common/view.ts';
 import { NO_SCRIPTS } from '../state.ts';
-import { type Job, mayStray } from '../transactions/job.ts';
+import type { Waves } from '../waves/waves.ts';
+import { isOfSearch, mayStray, type Work } from '../waves/work.ts';
 import type { PassingOn } from '../wrapped-commands.ts';
 import type { Asker } from '../direct/direct.ts';
-import type { CrossPartition } from './cross-partition.ts';
 import { type NotificationOrder } from './notification-order.ts';
 import { type HeldWrites } from './held-writes.ts';
 import {
@@ -39,6 +43,7 @@ import {
   routeStep,
   routeToKey,
   type RoutingScope,
+  type Single,
 } from '../routing.ts';
 import { type LongReplies } from '../long-replies.ts';
 import { allByName, byName, inNameOf, placeOf } from '../scripts.ts';
@@ -57,7 +62,7 @@ interface ForwarderDeps {
   /** Each client's command path (direct or forwarded), by client id. */
   readonly routes: ReadonlyMap<number, Route>;
   readonly longReplies: LongReplies;
-  readonly crossPartition: CrossPartition;
+  readonly waves: Waves;
   view(): View | undefined;
 }
 
@@ -65,15 +70,26 @@ export const stopping = fault('CLUSTERDOWN', 'the gateway is stopping');
 
 const NOTHING: readonly Queued[] = [];
 
-const AS_IT_IS: PassingOn = { split: crossSlot, form: 'command', wrap: (ticket) => ticket };
+const AS_IT_IS: PassingOn = { form: 'command', wrap: (ticket) => ticket };
 
-const NO_WATCHES: Job['watches'] = [];
+const NO_WATCHES: Work['watches'] = [];
+
+/** How a command is passed on. */
+interface Sending {
+  readonly wrap?: TicketWrapper | undefined;
+  /** The command as a part of a job. */
+  readonly work?: Work | undefined;
+  readonly isScript?: boolean;
+}
+
+const AS_SENT: Sending = {};
+
+const UNMARKED = { mark: undefined, reports: 1 };
+
+const isRead = ({ spec }: Queued): boolean => runOf(spec)?.kind === 'read';
 
 const hasNulls = ({ splits }: CommandSpec, { protocol }: Asker): boolean =>
   splits === 'mget' && protocol === 3;
-
-/** Whether the owner checks the user's rights to indexes for this command. */
-const isOfSearch = ({ name, group }: CommandSpec): boolean => group === 'search' || name === 'ft._addhash';
 
 /** Whether the command has one key, and it and its reply pass the gateway as they are. */
 export const isPlain = (spec: CommandSpec): boolean =>
@@ -84,6 +100,8 @@ export const isPlain = (spec: CommandSpec): boolean =>
   !spec.shaped &&
   !spec.lists &&
   !isOfSearch(spec) &&
+  // A sample may follow a compaction rule into another partition, and must then be given back (Y1).
+  spec.group !== 'timeseries' &&
   !mayStray(spec);
 
 export class Forwarder {
@@ -92,37 +110,48 @@ export class Forwarder {
   readonly #deps: ForwarderDeps;
   /** The commands of the current batch, not yet passed to the state machine. */
   #routed: Routed[] = [];
+  /** The same for a ring's plain commands. */
+  #plain: Single[] = [];
 
   constructor(deps: ForwarderDeps) {
     this.#deps = deps;
   }
 
   /**
-   * Queues a command, which goes to the state machine at the end of its batch. `wrap` transforms the command's reply.
+   * Queues a command, which is passed on at the end of its batch. A command that cannot be routed, since it has keys of
+   * several partitions, needs its `work`.
    */
-  forward(connection: Asker, routed: Routed | Failure, wrap?: TicketWrapper, isOfScript = false): void {
-    if (routed instanceof Failure) return connection.reply(routed);
+  forward(connection: Asker, routed: Routed | Failure, { wrap, work, isScript }: Sending = AS_SENT): void {
+    if (routed instanceof Failure && (routed !== crossSlot || work === undefined))
+      return connection.reply(routed);
+    const lanes = routed instanceof Failure ? undefined : routed;
     const deferred = connection.defer();
-    const ticket = this.#deps.routes.get(connection.id)?.forwarded(routed, deferred) ?? deferred;
+    const ticket = (lanes && this.#deps.routes.get(connection.id)?.forwarded(lanes, deferred)) ?? deferred;
     const answered = wrap === undefined ? ticket : wrap(ticket);
     if (this.isStopping) return answered.answer(stopping);
-    const command = this.routedFor(connection, routed);
-    const reports = command.kind === 'split' ? command.parts.length : 1;
-    this.#deps.tickets.add(
-      this.#deps.notificationOrder.reported(
-        { mark: connection.mark, reports, isScript: isOfScript },
-        isWrite(command),
-        answered,
-      ),
+    const expected = { mark: connection.mark, reports: reportsOf(lanes), isScript: isScript === true };
+    const request = this.#deps.tickets.add(
+      this.#deps.notificationOrder.reported(expected, mayWrite(lanes, work), answered),
     );
-    this.#routed.push(command);
+    this.#queue(connection, request, lanes && this.routedFor(connection, lanes), work);
+  }
+
+  /** In a ring, commands on keys wait for their turn at their connection. */
+  #queue({ id }: Asker, request: number, routed: Routed | undefined, work: Work | undefined): void {
+    if (routed !== undefined && !(this.maySpan && 'write' in routed)) this.#routed.push(routed);
+    else {
+      const mayPass = routed !== undefined && !isWrite(routed) && !this.keepsReadsWhole;
+      this.#deps.waves.add(id, { request, routed, work, mayPass });
+    }
   }
 
   passOn(client: number): void {
     const commands = this.#routed;
-    if (commands.length === 0) return;
-    this.#routed = [];
-    this.#deps.machine.feed({ kind: 'commands', client, commands });
+    if (commands.length > 0) {
+      this.#routed = [];
+      this.#deps.machine.feed({ kind: 'commands', client, commands });
+    }
+    if (this.maySpan) this.#deps.waves.advance(client);
   }
 
   routedFor({ database, isNoTouch, mark }: Asker, routed: Routed): Routed {
@@ -135,12 +164,13 @@ export class Forwarder {
   }
 
   /**
-   * Encodes a command for its slave. A search also names the user, since only the slave knows an index's keys for the
-   * ACL check.
+   * Encodes a command for its slave. A search or label query also names the user, since only the slave knows its keys
+   * for the ACL check.
    */
   encodedFor(connection: Asker, spec: CommandSpec, request: Request): Request {
     const { args } = request;
-    if (!isOfSearch(spec)) return spec.shaped ? { args, raw: this.shaped(connection, args) } : request;
+    if (!isOfSearch(spec) && !isLabelQuery(spec))
+      return spec.shaped ? { args, raw: this.shaped(connection, args) } : request;
     const as = inNameOf(connection.user, this.#deps.dispatcher.accounts.names);
     return { args, raw: this.shaped(connection, [...as, ...args]) };
   }
@@ -154,9 +184,27 @@ export class Forwarder {
     );
   }
 
-  /** Forwards a command for which `isPlain` holds. */
+  /** Forwards a command for which `isPlain` holds. Call `endPlain` after the last one that came with it. */
   plain(connection: Asker, spec: CommandSpec, command: OnOneKey): void {
-    this.forward(connection, routeToKey(this.#deps.tickets.next, spec, command, this.scopeOf(connection)));
+    const { tickets, notificationOrder } = this.#deps;
+    const routed = routeToKey(tickets.next, spec, command, this.scopeOf(connection));
+    if (!this.maySpan || this.isStopping) return this.forward(connection, routed);
+    tickets.add(notificationOrder.reported(UNMARKED, routed.write, connection.defer()));
+    this.#plain.push(routed);
+  }
+
+  /** Passes the plain commands on. Only those that must wait, or become a job, get the records for that. */
+  endPlain(connection: Asker): void {
+    const plain = this.#plain;
+    if (plain.length === 0) return;
+    this.#plain = [];
+    const isAsSent = connection.database === 0 && !connection.isNoTouch;
+    const commands = isAsSent ? plain : plain.map((routed) => this.routedFor(connection, routed));
+    if (this.#deps.waves.passes(connection.id, commands)) return;
+    plain.forEach((routed, place) => {
+      const work = this.#plainWork(connection, routed, { raw: routed.bytes, key: routed.key }, NOTHING);
+      this.#queue(connection, routed.request, commands[place], work);
+    });
   }
 
   /** How the cluster divides its keys. Until the first view arrives, the gateway's options say that. */
@@ -173,133 +221,132 @@ export class Forwarder {
     return this.#deps.options.partitions > 1;
   }
 
-  /** Followers that lag show no single instant anyway, so MGET and the like stay split for them. */
+  /** Followers that lag show no single instant anyway, so reads at them are neither ordered nor checked. */
   get keepsReadsWhole(): boolean {
     const view = this.#deps.view();
     const mayLag = view === undefined || !traits[view.settings.replication].isReadAnywhere;
     return this.maySpan && !(this.#deps.options.readFrom === 'any' && mayLag);
   }
 
-  #jobOf(
-    connection: Asker,
-    work: Pick<Job, 'commands' | 'form'> & Partial<Pick<Job, 'scripts' | 'watches'>>,
-  ): Job {
-    const { id: client, protocol, user, isNoTouch, mark } = connection;
-    const { commands, form, scripts = NO_SCRIPTS, watches = NO_WATCHES } = work;
-    const as = inNameOf(user, this.#deps.dispatcher.accounts.names);
-    return { client, commands, scripts, watches, form, protocol, as, isNoTouch, mark };
+  /** The user to whose rights the owner or the conductor must limit a client's scripts, if there is one. */
+  #nameOf({ user }: Asker): string | undefined {
+    const name = inNameOf(user, this.#deps.dispatcher.accounts.names).at(-1);
+    return typeof name === 'string' ? name : name?.toString('latin1');
   }
 
-  /** The job for one command, if the command needs one or may turn out to. */
-  #jobFor(
+  #plainWork(
+    connection: Asker,
+    routed: Routed,
+    { raw, key }: { readonly raw: Buffer; readonly key?: Key | undefined },
+    commands: readonly Queued[],
+  ): Work {
+    const { database, protocol, isNoTouch, mark } = connection;
+    return {
+      form: 'plain',
+      partition: routed.kind === 'single' ? routed.partition : undefined,
+      database,
+      isResp3: protocol === 3,
+      isNoTouch,
+      mark,
+      raw,
+      isRead: !isWrite(routed),
+      key,
+      commands,
+      scripts: NO_SCRIPTS,
+      watches: NO_WATCHES,
+      name: this.#nameOf(connection),
+    };
+  }
+
+  /** Undefined if there is only one partition, or the command cannot be part of a job. */
+  workOf(
+    connection: Asker,
+    form: Work['form'] | undefined,
+    commands: readonly Queued[],
+    more: Partial<Pick<Work, 'scripts' | 'watches' | 'raw' | 'name'>> = {},
+  ): Work | undefined {
+    if (form === undefined || !this.maySpan) return undefined;
+    const { database, protocol, isNoTouch, mark } = connection;
+    return {
+      form,
+      partition: undefined,
+      database,
+      isResp3: protocol === 3,
+      isNoTouch,
+      mark,
+      raw: more.raw ?? EMPTY,
+      isRead: commands.every(isRead),
+      key: undefined,
+      commands,
+      scripts: more.scripts ?? NO_SCRIPTS,
+      watches: more.watches ?? NO_WATCHES,
+      name: form === 'cut' ? more.name : this.#nameOf(connection),
+    };
+  }
+
+  /** Forwards a command that is not split, or has the conductor run it. */
+  whole(
     connection: Asker,
     { spec, args }: Queued,
     routed: Routed | Failure,
-    more: { readonly form: PassingOn['form']; readonly scripts?: Job['scripts'] },
-  ): Job | undefined {
-    const { form, scripts = NO_SCRIPTS } = more;
-    if (form === undefined || !(routed === crossSlot || mayStray(spec)) || !this.maySpan) return undefined;
-    return this.#jobOf(connection, {
-      commands: [{ spec, args, database: connection.database }],
-      form,
-      scripts,
-    });
-  }
-
-  /** Runs a cross-partition transaction. Each of its steps is reported, so its reply waits for all reports (M11). */
-  #span(job: Job, ticket: Ticket): void {
-    if (this.isStopping) return ticket.answer(stopping);
-    const { crossPartition, notificationOrder, tickets } = this.#deps;
-    const reported =
-      job.mark === undefined
-        ? ticket
-        : notificationOrder.reported({ mark: job.mark, reports: 1 }, false, ticket);
-    crossPartition.order.began(job);
-    crossPartition.run(
-      tickets.add(notificationOrder.reported({ mark: undefined, reports: 1 }, true, reported)),
-      job,
-    );
-  }
-
-  /** Forwards a command that is not split, or runs it as a cross-partition transaction. */
-  whole(
-    connection: Asker,
-    command: Queued,
-    routed: Routed | Failure,
-    passing: PassingOn & { readonly scripts?: Job['scripts'] },
+    { wrap, form, scripts = NO_SCRIPTS }: PassingOn & { readonly scripts?: Work['scripts'] },
   ): void {
-    const { split, wrap, scripts = NO_SCRIPTS } = passing;
-    const job = this.#jobFor(connection, command, routed, passing);
-    if (routed === crossSlot && job !== undefined) return this.#span(job, wrap(connection.defer()));
-    const isSplit =
-      routed instanceof Failure ? routed === crossSlot && this.maySpan : routed.kind === 'split';
-    this.forward(connection, isSplit ? split : naming(scripts, routed, job), wrap, isScript(command.spec));
+    const raw = routed instanceof Failure || routed.kind !== 'single' ? EMPTY : routed.bytes;
+    const work = this.workOf(
+      connection,
+      isOfSearch(spec) ? undefined : form,
+      [{ spec, args, database: connection.database }],
+      { scripts, raw },
+    );
+    if (routed === crossSlot && form === undefined) connection.reply(spansWhenNumbered);
+    else this.forward(connection, naming(scripts, routed), { wrap, work, isScript: isScript(spec) });
   }
 
   /** Sends a command to the owners for one that takes several steps, such as a blocking command. */
   ask(connection: Asker, spec: CommandSpec, request: Request, ticket: Ticket): void {
-    const { tickets, notificationOrder, routes, machine } = this.#deps;
+    const { tickets, notificationOrder, routes } = this.#deps;
     const routed = routeCommand(
       tickets.next,
       spec,
       this.encodedFor(connection, spec, request),
-      this.scopeOf(connection),
+      this.scopeOf(connection, true),
     );
-    const job =
+    const work =
       routed === crossSlot
-        ? this.#jobFor(connection, { spec, args: request.args }, routed, AS_IT_IS)
+        ? this.workOf(connection, 'command', [{ spec, args: request.args, database: connection.database }])
         : undefined;
-    const expected = { mark: connection.mark, reports: 1, isBlocking: true } as const;
-    // A reported attempt would hold a blocked client's invalidations back until its reply (M10). So attempts go
-    // unmarked, and a read that finds something flushes the client's cache instead (M11).
-    if (job !== undefined) {
-      const isRead = spec.kind === 'read' && spec.blocks !== undefined;
-      return this.#span(
-        { ...job, mark: undefined },
-        isRead ? notificationOrder.reported(expected, false, ticket) : ticket,
-      );
-    }
-    if (routed instanceof Failure) return ticket.answer(routed);
+    if (routed instanceof Failure && work === undefined) return ticket.answer(routed);
     if (this.isStopping) return ticket.answer(stopping);
-    tickets.add(
-      notificationOrder.reported(
-        expected,
-        isWrite(routed),
-        routes.get(connection.id)?.forwarded(routed, ticket) ?? ticket,
-      ),
+    const lanes = routed instanceof Failure ? undefined : routed;
+    const reported = notificationOrder.reported(
+      { mark: connection.mark, reports: 1, isBlocking: true },
+      mayWrite(lanes, work),
+      (lanes && routes.get(connection.id)?.forwarded(lanes, ticket)) ?? ticket,
     );
-    machine.feed({
-      kind: 'commands',
-      client: connection.id,
-      commands: [this.routedFor(connection, atOwner(routed))],
-    });
+    this.#queue(connection, tickets.add(reported), lanes && this.routedFor(connection, atOwner(lanes)), work);
+    this.passOn(connection.id);
   }
 
   #onKeys(connection: Asker, spec: CommandSpec, request: Request): void {
-    if (isScript(spec)) return this.script(connection, [], { spec, args: request.args }, AS_IT_IS);
-    const command = this.encodedFor(connection, spec, request);
-    const scope = this.scopeOf(connection, this.#isWhole(spec));
-    const routed = routeCommand(this.#deps.tickets.next, spec, command, scope);
-    const job =
-      routed === crossSlot || mayStray(spec)
-        ? this.#jobFor(connection, { spec, args: request.args }, routed, AS_IT_IS)
-        : undefined;
-    if (job !== undefined && routed === crossSlot) {
-      const ticket = connection.defer();
-      return this.#span(job, hasNulls(spec, connection) ? withNulls(ticket) : ticket);
-    }
-    const isLong = spec.lists && !(routed instanceof Failure);
-    const wrap = isLong ? this.#gathered(connection, routed) : undefined;
-    this.forward(
-      connection,
-      job === undefined ? routed : naming(NO_SCRIPTS, routed, job),
-      hasNulls(spec, connection) ? withNulls : wrap,
+    const { args, raw } = request;
+    if (isScript(spec)) return this.script(connection, [], { spec, args }, AS_IT_IS);
+    // A client's cache needs one report for a command, so its reads are not split.
+    const scope = this.scopeOf(connection, connection.mark !== undefined && this.keepsReadsWhole);
+    const routed = routeCommand(
+      this.#deps.tickets.next,
+      spec,
+      this.encodedFor(connection, spec, request),
+      scope,
     );
-  }
-
-  /** Whether a command that could be split, such as MGET, must take effect at one instant. */
-  #isWhole({ splits, kind }: CommandSpec): boolean {
-    return splits !== undefined && kind === 'read' && this.keepsReadsWhole;
+    const commands = [{ spec, args, database: connection.database }];
+    const work =
+      !this.maySpan || isOfSearch(spec)
+        ? undefined
+        : routed instanceof Failure || routed.kind !== 'single' || mayStray(spec)
+          ? this.workOf(connection, 'command', commands, { raw })
+          : this.#plainWork(connection, routed, { raw }, commands);
+    const wrap = spec.lists && !(routed instanceof Failure) ? this.#gathered(connection, routed) : undefined;
+    this.forward(connection, routed, { wrap: hasNulls(spec, connection) ? withNulls : wrap, work });
   }
 
   /** Wraps a ticket so that a reply that comes in parts is reassembled. */
@@ -321,9 +368,8 @@ export class Forwarder {
   #onStep(connection: Asker, step: OwnerStep, wrap: TicketWrapper | undefined): void {
     const named = allByName(step.kind === 'execute' ? step.commands : NOTHING, this.#deps.dispatcher.scripts);
     const { commands: done, scripts } = named;
-    const job = step.kind === 'execute' ? this.#jobForExec(connection, step, named) : undefined;
-    if (job !== undefined && 'spanned' in step)
-      return this.#span(job, (wrap ?? AS_IT_IS.wrap)(connection.defer()));
+    const work = step.kind === 'execute' ? this.#workOfExec(connection, step, named) : undefined;
+    if (work !== undefined && 'spanned' in step) return this.forward(connection, crossSlot, { wrap, work });
     const findsKeys = done.some(({ spec }) => isScript(spec) || spec.kind === 'ring' || isOfSearch(spec));
     const as = findsKeys ? inNameOf(connection.user, this.#deps.dispatcher.accounts.names) : [];
     const encode =
@@ -331,25 +377,26 @@ export class Forwarder {
         ? (args: Args): Buffer => this.shaped(connection, [...as, ...args])
         : encodeCommand;
     const told = step.kind === 'execute' ? { ...step, commands: done } : step;
-    const routed = naming(
-      scripts,
-      routeStep(this.#deps.tickets.next, told, this.#deps.options.partitions, encode),
-      job,
-    );
-    this.forward(connection, routed, wrap);
+    const routed = routeStep(this.#deps.tickets.next, told, this.#deps.options.partitions, encode);
+    this.forward(connection, naming(scripts, routed), {
+      wrap,
+      work: work && { ...work, raw: 'bytes' in routed ? routed.bytes : EMPTY },
+    });
   }
 
-  #jobForExec(
+  #workOfExec(
     connection: Asker,
-    { spanned, slot, watches }: OwnerStep & { readonly kind: 'execute' },
-    { commands, scripts }: Pick<Job, 'commands' | 'scripts'>,
-  ): Job | undefined {
-    if (spanned === undefined && !(this.maySpan && commands.some(({ spec }) => mayStray(spec))))
-      return undefined;
-    return this.#jobOf(connection, {
-      commands,
+    { spanned, slot, watches, commands: queued }: OwnerStep & { readonly kind: 'execute' },
+    { commands, scripts }: Pick<Work, 'commands' | 'scripts'>,
+  ): Work | undefined {
+    if (!this.maySpan) return undefined;
+    // The conductor publishes a transaction's messages itself, so they need no script.
+    const own = commands.map((command, place) => {
+      const sent = queued[place]?.sent;
+      return sent !== undefined && isPublish(sent.spec) ? sent : command;
+    });
+    return this.workOf(connection, 'exec', own, {
       scripts,
-      form: 'exec',
       watches: spanned ?? watches.map((number) => ({ number, slot })),
     });
   }
@@ -390,3 +437,9 @@ export class Forwarder {
     this.whole(connection, { spec: command.spec, args }, routed, { scripts: named.scripts, ...passing });
   }
 }
+
+const reportsOf = (routed: Routed | undefined): number =>
+  routed?.kind === 'split' ? routed.parts.length : 1;
+
+const mayWrite = (routed: Routed | undefined, work: Work | undefined): boolean =>
+  routed === undefined ? work?.isRead === false : isWrite(routed);

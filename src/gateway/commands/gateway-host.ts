@@ -1,5 +1,5 @@
 /** What the commands of the gateway need from the process around them. */
-import type { Key, SlaveId } from '../../common/ids.ts';
+import type { SlaveId } from '../../common/ids.ts';
 import type { Uncertainty } from '../../common/fault.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { UntimedInput } from '../../common/runner.ts';
@@ -24,10 +24,6 @@ export interface ChangeSource {
    * have.
    */
   catchUp(only: SlaveId | undefined, then: () => void): boolean;
-  /** Subscribes to changes of these keys, on which clients are blocked. */
-  subscribe(keys: readonly Key[]): void;
-  /** Cancels all key subscriptions. Called when no client is blocked any more. */
-  unsubscribe(): void;
 }
 
 /** Changes cluster-wide state. `then` is called when that is done, or with the reason if it is refused. */
@@ -41,7 +37,7 @@ export interface GatewayHost {
     input: UntimedInput<
       Extract<
         Input,
-        { readonly kind: 'commands' | 'client-closed' | 'client-gave-up' | 'tell' | 'lane-released' }
+        { readonly kind: 'commands' | 'client-closed' | 'client-gave-up' | 'tell' | 'client-returned' }
       >
     >,
   ): void;

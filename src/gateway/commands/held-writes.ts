@@ -31,7 +31,7 @@ export class HeldWrites {
 
   feed(input: Input): void {
     if (input.kind === 'commands' && input.commands.some(isWrite)) return this.#onWrites(input);
-    if (input.kind === 'tell' || input.kind === 'lane-released') return this.#tell(input);
+    if (input.kind === 'tell') return this.#tell(input);
     const isBehind =
       this.#isReleasing || (this.#held.length > 0 && this.#writers.get(input.client)?.isHeld === true);
     if (input.kind === 'client-closed' && input.isStillReading !== true) this.#writers.delete(input.client);

@@ -9,11 +9,16 @@
  *                        ├─► withdrawn ─► UNBLOCK, DELIVERED ─► no delivery is missing: nil
  *                        └─► the link breaks, the owner changes or has dropped waiters ─► UNBLOCKALL ─► nil, as above
  *
+ * A part of a command over several partitions (Y10) waits in the same way, but begins with AWAIT. Its delivery only
+ * wakes it, and the owner keeps the key for it until an UNBLOCK comes.
+ *
  * After nil the client blocks again, under a new id, if it still wants to
  * (`redis/frontend/blocking/blocked-clients.ts`).
  *
- * Invariant: a wait ends with nil only once the owner can no longer serve it, and all deliveries (replies to served
- * waits) sent so far have arrived.
+ * Invariants
+ *   1. A wait ends with nil only once the owner can no longer serve it, and all deliveries (replies to served waits)
+ *      sent so far have arrived.
+ *   2. A wait that an owner has accepted never ends with a refusal, which would promise that it has taken nothing.
  */
 import { isLostPartition, uncertain } from '../../common/fault.ts';
 import type { Partition } from '../../common/ids.ts';
@@ -33,8 +38,6 @@ export interface WaitsHost {
   /** Wakes the commands that wait for a search index. */
   onIndexed(): void;
   onCatalogWanted(): void;
-  /** Called with an owner's report of transactions that seem given up (Y7). */
-  onOrphans(bytes: Buffer): void;
 }
 
 /** The waits at one partition. */
@@ -63,6 +66,8 @@ interface Waits {
 interface OpenWait {
   readonly wait: Wait;
   isWithdrawn: boolean;
+  /** Whether the wait is a part that was woken, and whose owner has not been told to end its claim. */
+  hasClaim: boolean;
   /**
    * Whether the wait's BLOCK has been answered. The reply to a resent BLOCK may arrive after the replies to later
    * commands, and may contain a popped element.
@@ -85,6 +90,9 @@ const PAUSE_MS = 100;
 const unknown = uncertain('slave-silent');
 const lost = uncertain('answer-lost');
 
+/** A lost partition may come back, with a delivery that its last owner has logged and not sent. */
+const ownerLost = uncertain('slave-stopped', 'the partition is lost, and its last owner may have served it');
+
 export class OwnerWaits {
   readonly #host: WaitsHost;
   readonly #byPartition = new Map<Partition, Waits>();
@@ -102,7 +110,7 @@ export class OwnerWaits {
   begin(partition: Partition, wait: Wait, send: (id: number, ticket: Ticket) => void): () => void {
     const waits = this.#waitsAt(partition);
     const id = (this.#lastId += 1);
-    const open: OpenWait = { wait, isWithdrawn: false, isBlocked: false, ending: undefined };
+    const open: OpenWait = { wait, isWithdrawn: false, hasClaim: false, isBlocked: false, ending: undefined };
     waits.open.set(id, open);
     this.#tellSoon(waits);
     const outcome: Ticket = {
@@ -120,7 +128,10 @@ export class OwnerWaits {
       else if (open.isWithdrawn && waits.open.has(id)) this.#unblock(waits, id, open);
     };
     send(id, firstReplyOf({ since: wait.since, blocked, outcome }));
-    return () => this.#withdraw(waits, id);
+    return () => {
+      if (open.hasClaim) this.#release(waits, id, open);
+      else this.#withdraw(waits, id);
+    };
   }
 
   /**
@@ -140,7 +151,6 @@ export class OwnerWaits {
     else if (notice?.kind === 'dropped') this.doubt([notice.partition]);
     else if (notice?.kind === 'indexed') this.#host.onIndexed();
     else if (notice?.kind === 'catalog') this.#host.onCatalogWanted();
-    else if (notice?.kind === 'orphans') this.#host.onOrphans(notice.bytes);
     else if (notice !== undefined) this.#onDelivery(this.#waitsAt(notice.partition), notice);
   }
 
@@ -175,7 +185,16 @@ export class OwnerWaits {
       this.#noteUntold(waits, bytes.length + DELIVERY_COST);
     }
     const { id, reply } = deliveredIn(bytes);
+    const open = waits.open.get(id);
+    if (open?.wait.isPart === true) open.hasClaim = true;
+    // The UNBLOCK of a withdrawn part may have overtaken its AWAIT.
+    if (open?.hasClaim === true && open.isWithdrawn && !open.isBlocked) this.#release(waits, id, open);
     take(waits, id)?.answerRaw(reply);
+  }
+
+  #release({ partition }: Waits, id: number, open: OpenWait): void {
+    open.hasClaim = false;
+    this.#host.tell(partition, ['UNBLOCK', `${id}`]);
   }
 
   #noteUntold(waits: Waits, bytes: number): void {
@@ -262,7 +281,7 @@ export class OwnerWaits {
 
   /** The outcome of the waits that were sent before an UNBLOCKALL with this reply. Undefined if it is not known yet. */
   #outcomeOf(waits: Waits, reply: Reply, heardThen: number): Reply {
-    if (reply instanceof Failure) return isLostPartition(reply.text) ? reply : undefined;
+    if (reply instanceof Failure) return isLostPartition(reply.text) ? ownerLost : undefined;
     const [last, isComplete] = isList(reply) ? reply : [];
     if (typeof last !== 'number' || (isComplete === 1 && last > waits.heard)) return undefined;
     // Delivery numbers restart if an operator has reset a lost partition to empty (a forfeit).
@@ -296,8 +315,5 @@ function end(waits: Waits, id: number, ending: Reply): void {
   else if (open !== undefined) open.ending = ending;
 }
 
-/**
- * The reply to a wait whose DELIVERED has failed: UNCERTAIN, since it may have been served, unless the partition is
- * lost.
- */
-const outcomeAfter = (failure: Failure): Failure => (isLostPartition(failure.text) ? failure : unknown);
+/** The reply to a wait whose DELIVERED has failed is UNCERTAIN, since the wait may have been served. */
+const outcomeAfter = (failure: Failure): Failure => (isLostPartition(failure.text) ? ownerLost : unknown);

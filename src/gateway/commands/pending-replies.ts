@@ -16,7 +16,7 @@ import { publicCodeOf, usersCodeOf } from '../../common/text/error-codes.ts';
 import { isNull } from '../resp-head.ts';
 
 export type ForwardedReply = Pick<Forward, 'request' | 'client' | 'write' | 'raw' | 'reply'> &
-  Partial<Pick<Forward, 'lane' | 'job'>>;
+  Partial<Pick<Forward, 'lane' | 'inWave'>>;
 
 const LIST = 0x2a;
 
@@ -51,12 +51,11 @@ export class PendingReplies {
     ticket.answer(failure);
   }
 
-  /** Wraps the ticket of a FLUSHALL or FLUSHDB, to count an UNCERTAIN reply. `ended` is called whatever the outcome. */
-  flushing(ticket: Ticket, ended: () => void): Ticket {
+  /** Wraps the ticket of a FLUSHALL or FLUSHDB, to count an UNCERTAIN reply. */
+  flushing(ticket: Ticket): Ticket {
     return after((reply) => {
       const cause = reply instanceof Failure ? causeOf(reply.text) : undefined;
       if (cause !== undefined) this.count(`UNCERTAIN ${cause}`, cause);
-      ended();
     }, ticket);
   }
 

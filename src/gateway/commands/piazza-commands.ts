@@ -5,14 +5,14 @@
 import { databasesWithKeys, type ScatterGather } from '../../redis/commands/scatter-gather.ts';
 import { isHandledAt, type NameAt, piazzaSubcommandOf } from '../../redis/resp/piazza/subcommands.ts';
 import { type Batch, batchIn, clearingIn } from '../../redis/commands/piazza/batch.ts';
-import { noView, syntaxError, textOf, wrongArity } from '../../redis/resp/errors.ts';
+import { crossSlot, noView, syntaxError, textOf, wrongArity } from '../../redis/resp/errors.ts';
 import { isKeyword } from '../../redis/resp/parse/keyword.ts';
 import { checkCommand } from '../../redis/commands/check.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { fault } from '../../common/fault.ts';
 import { isName, slaveId } from '../../common/ids.ts';
 import { archiveViewOf } from '../../common/message/archive.ts';
-import type { View } from '../../common/view.ts';
+import { isFounded, type View } from '../../common/view.ts';
 import { Failure } from '../../common/reply.ts';
 import { mismatchText } from '../../common/move.ts';
 import { encodeCommand } from '../../redis/resp/writer.ts';
@@ -75,6 +75,13 @@ export class GatewayPiazzaCommands {
           routeSnapshot(this.#router.nextRequest(), args, this.#options.partitions),
         );
     },
+    cut: (connection, [, , name, ...more]) => {
+      const { forwarder } = this.#router;
+      const work = forwarder.workOf(connection, 'cut', [], { name: name?.toString('latin1') });
+      if (more.length > 0) connection.reply(wrongArity('piazza|cut'));
+      else if (work === undefined) connection.reply(new Failure('ERR a single partition needs no cut'));
+      else forwarder.forward(connection, crossSlot, { work });
+    },
     archive: (connection, args) => this.#archive(connection, args),
     apply: (connection, args) =>
       this.#toOwner(connection, args, batchIn(args.slice(2), this.#options.partitions)),
@@ -120,8 +127,11 @@ export class GatewayPiazzaCommands {
   #archive(connection: Connection, args: readonly Buffer[]): void {
     const [, arg = EMPTY, step = EMPTY, name] = args;
     const view = this.#router.view();
+    // A server that has lost its directory has a cluster id of its own until its slaves return.
     if (isKeyword(step, 'view'))
-      return connection.reply(view ? Buffer.from(JSON.stringify(archiveViewOf(view))) : noView);
+      return connection.reply(
+        view && isFounded(view) ? Buffer.from(JSON.stringify(archiveViewOf(view))) : noView,
+      );
     if (!isKeyword(step, 'read') && !isKeyword(step, 'more')) return this.#toLeader(connection, arg, args);
     if (!isName(textOf(name))) return connection.reply(syntaxError);
     this.#router.forwarder.forward(connection, {
@@ -177,10 +187,7 @@ export class GatewayPiazzaCommands {
       args: argv,
       raw: encodeCommand(argv),
     });
-    const scope = this.#router.forwarder.scopeOf(
-      connection,
-      spec.kind === 'read' && this.#router.forwarder.keepsReadsWhole,
-    );
+    const scope = this.#router.forwarder.scopeOf(connection, true);
     const routed = routeCommand(this.#router.nextRequest(), spec, { args, raw }, scope);
     this.#router.forwarder.whole(connection, command, routed, carried);
   }

@@ -65,6 +65,7 @@ export class PlainCommands<C extends Client> {
       dispatcher.passed(client, 1, spec.name);
       this.#forwarder.plain(connection, spec, { raw, key: this.#key as Key }); // Any bytes can be a key.
     }
+    this.#forwarder.endPlain(connection);
     this.#gateway.batchTaken(client);
     return true;
   }

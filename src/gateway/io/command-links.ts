@@ -7,7 +7,7 @@
 import type { SlaveId } from '../../common/ids.ts';
 import type { DialAddress } from '../dial-list.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
-import { isLargeLink, isStepLink, largeLinkOf, type LinkName, slaveOf, stepLinkOf } from '../state.ts';
+import { isLargeLink, isBatchLink, largeLinkOf, type LinkName, slaveOf, batchLinkOf } from '../state.ts';
 import { SlaveConnections } from './slave-connections.ts';
 
 /** The events of a link. They have the same meaning as `ConnectionEvents` in `slave-connections.ts`. */
@@ -22,7 +22,7 @@ export interface LinkEvents {
 export class CommandLinks {
   readonly #usual: SlaveConnections;
   readonly #large: SlaveConnections;
-  readonly #steps: SlaveConnections;
+  readonly #batches: SlaveConnections;
 
   constructor(greeting: readonly string[], secret: ClusterSecret | undefined, events: LinkEvents) {
     const connections = (nameOf: (slave: SlaveId) => LinkName, isBusy: boolean): SlaveConnections =>
@@ -36,32 +36,32 @@ export class CommandLinks {
       });
     this.#usual = connections((slave) => slave, true);
     this.#large = connections(largeLinkOf, false);
-    this.#steps = connections(stepLinkOf, true);
+    this.#batches = connections(batchLinkOf, true);
   }
 
   follow(list: ReadonlyMap<SlaveId, DialAddress>, needsSteps: boolean): void {
     this.#usual.follow(list);
     this.#large.follow(list);
-    if (needsSteps) this.#steps.follow(list);
+    if (needsSteps) this.#batches.follow(list);
   }
 
   send(link: LinkName, parts: readonly Buffer[], commands: number): void {
     if (isLargeLink(link)) this.#large.send(slaveOf(link), parts, commands);
-    else if (isStepLink(link)) this.#steps.send(slaveOf(link), parts, commands);
+    else if (isBatchLink(link)) this.#batches.send(slaveOf(link), parts, commands);
     else this.#usual.send(link, parts, commands);
   }
 
   drop(link: LinkName, why: string): void {
     if (isLargeLink(link)) this.#large.drop(slaveOf(link), why);
-    else if (isStepLink(link)) this.#steps.drop(slaveOf(link), why);
+    else if (isBatchLink(link)) this.#batches.drop(slaveOf(link), why);
     else this.#usual.drop(link, why);
   }
 
   dropAll(why: string): void {
-    for (const connections of [this.#usual, this.#large, this.#steps]) connections.dropAll(why);
+    for (const connections of [this.#usual, this.#large, this.#batches]) connections.dropAll(why);
   }
 
   close(): void {
-    for (const connections of [this.#usual, this.#large, this.#steps]) connections.close();
+    for (const connections of [this.#usual, this.#large, this.#batches]) connections.close();
   }
 }

@@ -16,7 +16,6 @@ import type {
   RespServerOptions,
 } from '../../redis/frontend/connections/io/server.ts';
 import type { Latencies } from '../../common/latencies.ts';
-import type { CrossSlot } from '../../common/message/cross-slot.ts';
 import type { Usage } from '../../common/message/usage.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { PubSub } from '../../redis/frontend/pubsub/pubsub.ts';
@@ -58,8 +57,6 @@ export interface GatewayCallbacks {
   busyAt?(): Instant;
   /** Called for logging when a client gets an UNCERTAIN error (the outcome of its write is unknown). */
   uncertain?(what: Uncertainty): void;
-  /** Called to record a cluster event when a client has got a CROSSSLOT error. */
-  crossSlot?(news: CrossSlot): void;
   /** Called for logging when a connection to a slave has opened or closed. */
   linkChanged?(slave: SlaveId, open: boolean, why: string): void;
 }
@@ -173,7 +170,7 @@ export interface Gateway {
   /** Serves connections. */
   readonly handler: RespHandler;
   readonly counters: GatewayCounters;
-  readonly usage: Pick<Usage, 'transactions' | 'largeCopy'>;
+  readonly usage: Pick<Usage, 'transactions'>;
   readonly dispatcher: CountingDispatcher & { readonly pause: ClientPause };
   /** The latencies of forwarded commands. Whoever samples them must reset them afterwards. */
   readonly latencies: Latencies;

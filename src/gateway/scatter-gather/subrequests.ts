@@ -1,28 +1,12 @@
-/** Encodes the subrequests ("questions") of scatter-gather commands for slaves, and builds FLUSHALL and FLUSHDB. */
+/** Encodes the subrequests ("questions") of scatter-gather commands for slaves. */
 import { carrying } from '../../redis/commands/piazza/in-database.ts';
-import { flushRefusal } from '../../redis/commands/generic/flush.ts';
-import { flush } from '../../redis/commands/generic/flush-command.ts';
-import type {
-  CursorQuestion,
-  KeysQuestion,
-  ScatterGather,
-  Question,
-} from '../../redis/commands/scatter-gather.ts';
-import { keyBytes } from '../../common/ids.ts';
-import type { Failure } from '../../common/reply.ts';
+import type { CursorQuestion, KeysQuestion, Question } from '../../redis/commands/scatter-gather.ts';
+import { nameOf } from '../../common/ids.ts';
+import { invariant } from '../../common/invariant.ts';
+import { bytesOfText } from '../../common/util/short-copy.ts';
+import type { PartitionRead } from '../../redis/frontend/session/local-slave.ts';
 import { encodeCommand } from '../../redis/resp/writer.ts';
 import type { Routed } from '../routing.ts';
-
-interface Flushing {
-  readonly partitions: number;
-  /** The database to flush, or undefined for all databases. */
-  readonly database: number | undefined;
-  readonly isAllowed: boolean;
-}
-
-/** The scatter-gather command for FLUSHALL or FLUSHDB on the whole ring. */
-export const flushOf = (args: readonly Buffer[], flushing: Flushing): ScatterGather | Failure =>
-  flushRefusal(args, flushing.isAllowed) ?? flush(flushing.partitions, flushing.database);
 
 const aboutRing = { write: false, isForOwner: true };
 
@@ -30,38 +14,45 @@ export function commandOf(
   question: Question,
 ): Omit<Routed & { readonly kind: 'single' }, 'kind' | 'request'> {
   const { partition } = question;
-  if (question.kind === 'databases')
+  if (isRead(question)) {
+    const { name, args, database } = readOf(question);
     return {
       partition,
-      bytes: encodeCommand(['PIAZZA', 'DATABASES', `${partition}`]),
+      bytes: carrying(database, encodeCommand(['PIAZZA', name.toUpperCase(), ...args])),
       ...aboutRing,
     };
-  if (question.kind === 'indexes')
-    return { partition, write: true, bytes: encodeCommand(['PIAZZA', 'FLUSHINDEXES']) };
+  }
+  invariant(question.kind !== 'indexes', 'a gateway flushes a ring in a round');
   if (question.kind === 'flush') {
     const { database, swaps } = question;
     const only =
       database === undefined ? [] : [database, swaps].flatMap((number) => number?.toString() ?? []);
     return { partition, write: true, bytes: encodeCommand(['PIAZZA', 'FLUSH', `${partition}`, ...only]) };
   }
-  const { database } = question;
-  if (question.kind === 'delete')
-    return { partition, write: true, bytes: carrying(database, encodeCommand(['DEL', ...question.keys])) };
-  const args =
-    question.kind === 'series'
-      ? ['PIAZZA', 'SERIESPART', `${partition}`, ...question.args]
-      : argsOf(question);
-  return { partition, bytes: carrying(database, encodeCommand(args)), ...aboutRing };
+  const { database, keys } = question;
+  return { partition, write: true, bytes: carrying(database, encodeCommand(['DEL', ...keys])) };
 }
 
-function argsOf(question: KeysQuestion | CursorQuestion): readonly (string | Buffer)[] {
-  const { partition, count, match, type } = question;
-  const wanted = [`${count}`, Buffer.from(match, 'latin1')];
-  const typed = type === undefined ? undefined : ['TYPE', Buffer.from(type, 'latin1')];
-  if (question.kind === 'cursor')
-    return ['PIAZZA', 'CURSORPART', `${partition}`, `${question.cursor}`, ...wanted, ...(typed ?? [])];
+type ReadQuestion = Question & { readonly kind: 'databases' | 'keys' | 'cursor' };
+
+export const isRead = (question: Question): question is ReadQuestion =>
+  question.kind === 'databases' || question.kind === 'keys' || question.kind === 'cursor';
+
+export function readOf(question: ReadQuestion): PartitionRead {
+  const partition = bytesOfText(`${question.partition}`);
+  if (question.kind === 'databases') return { name: 'databases', args: [partition], database: 0 };
+  const name = question.kind === 'cursor' ? 'cursorpart' : 'keyspart';
+  return { name, args: [partition, ...textsOf(question).map(bytesOfText)], database: question.database };
+}
+
+/** The arguments after the partition, in latin1. */
+function textsOf(question: KeysQuestion | CursorQuestion): readonly string[] {
+  const { count, match, type } = question;
+  const wanted = [`${count}`, match];
+  const typed = type === undefined ? undefined : ['TYPE', type];
+  if (question.kind === 'cursor') return [`${question.cursor}`, ...wanted, ...(typed ?? [])];
   const { place, hasExpired = false } = question;
   const only = typed ?? (hasExpired ? ['EXPIRED', 'YES'] : []);
-  const from = place.after === undefined ? [] : [keyBytes(place.after)];
-  return ['PIAZZA', 'KEYSPART', `${partition}`, `${place.slot}`, ...wanted, ...only, ...from];
+  const from = place.after === undefined ? [] : [nameOf(place.after)];
+  return [`${place.slot}`, ...wanted, ...only, ...from];
 }

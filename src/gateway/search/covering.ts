@@ -2,6 +2,7 @@
  * Asks the owners for their shares of a query, until each partition is covered exactly once (protocol, Q22).
  *
  *     the partitions that are left, by owner ─► a share of some of them, step by step ─► a pause, if any are left
+ *     the last share has its snapshot ─► a round has touched the index? ─► all shares anew (`whole-rounds.ts`)
  *
  * Invariant: a partition is left, or is in exactly one complete share. The rows of an incomplete share are dropped.
  */
@@ -27,16 +28,26 @@ import {
   type ShareStep,
   SUMMARY,
 } from '../../redis/search/ring/messages.ts';
+import type { IndexSchema } from '../../redis/search/schema/index-schema.ts';
 import { ask, type Search } from './context.ts';
 import type { SearchTask } from './search-task.ts';
+import { areUntouched, pauseRounds, release } from './whole-rounds.ts';
 
 /** Thrown if a slave knows of a later change of the index. The command then begins anew. */
 export const CHANGED_INDEX = new CommandError(
   fault('TRYAGAIN', 'the index keeps changing while it is searched'),
 );
 
+const TOUCHED = new CommandError(
+  fault('TRYAGAIN', 'commands over several partitions keep changing the documents while they are searched'),
+);
+
+/** The pauses of rounds for a search's further tries. A slow ring needs longer ones. After the last, the search fails. */
+const PAUSES_MS = [50, 100, 200, 400, 800, 1_000, 1_000, 1_000];
+
 export interface Asking {
   readonly search: Search;
+  readonly schema: IndexSchema;
   readonly catalog: Catalog;
   /** The command, with the index's own name. */
   readonly args: readonly Buffer[];
@@ -57,6 +68,21 @@ interface Reading {
   readonly chunks: Buffer[];
 }
 
+/** One try at covering all partitions. */
+interface Coverage {
+  readonly question: Question;
+  readonly left: Set<Partition>;
+  readonly shares: Share[];
+  /** Lets the rounds go on, if they are paused for this try. */
+  readonly unpause: () => void;
+}
+
+/** A reading with its latest step. */
+interface Begun {
+  readonly reading: Reading;
+  readonly step: ShareStep & { readonly kind: 'rows' };
+}
+
 interface Heard {
   readonly reading: Reading;
   readonly reply: Reply;
@@ -67,14 +93,32 @@ const unserved = (partition: number): Failure =>
 
 /** The shares come in the order of their partitions. */
 export function* cover(asking: Asking, question: Question): SearchTask<readonly Share[]> {
-  const { search } = asking;
-  const { clock, requestTimeoutMs } = search.gateway;
+  const { search, memory } = asking;
+  const { bytes } = memory;
   const partitions = search.gateway.view()?.configurations.length ?? 1;
-  const left = new Set(Array.from({ length: partitions }, (_, index) => partitionAt(index)));
-  const shares: Share[] = [];
+  for (const pauseMs of [0, ...PAUSES_MS]) {
+    const left = new Set(Array.from({ length: partitions }, (_, index) => partitionAt(index)));
+    const unpause = pauseMs === 0 ? () => undefined : yield* pauseRounds(search, pauseMs);
+    try {
+      const shares = yield* coverOnce(asking, { question, left, shares: [], unpause });
+      if (shares !== undefined) return shares;
+    } finally {
+      unpause();
+    }
+    memory.release(memory.bytes - bytes);
+  }
+  throw TOUCHED;
+}
+
+/** Returns undefined if the shares might have a part of a round. */
+function* coverOnce(asking: Asking, coverage: Coverage): SearchTask<readonly Share[] | undefined> {
+  const { search } = asking;
+  const { left, shares } = coverage;
+  const { clock, requestTimeoutMs } = search.gateway;
   let servedAt = clock.now();
   while (true) {
-    const results = yield* round(asking, question, left);
+    const results = yield* readAll(asking, coverage);
+    if (results === undefined) return undefined;
     asking.checkAccess();
     for (const share of results.filter(isShare)) {
       if (!share.partitions.every((partition) => left.delete(partition)))
@@ -105,17 +149,63 @@ function* pauseAfter(search: Search, results: readonly (Share | Setback)[]): Sea
   if (error !== undefined) throw new CommandError(error);
 }
 
-/** Asks all owners at once, and each for its next step as soon as it has answered. */
-function* round(
-  asking: Asking,
-  question: Question,
-  left: Iterable<Partition>,
-): SearchTask<readonly (Share | Setback)[]> {
-  const { search, catalog, args, memory } = asking;
+/** Asks all owners at once, and then each for its next step as soon as it has answered. */
+function* readAll(asking: Asking, coverage: Coverage): SearchTask<readonly (Share | Setback)[] | undefined> {
+  const { search, memory } = asking;
+  const inbox = new Inbox(search);
+  const results: (Share | Setback)[] = [];
+  const begun: Begun[] = [];
+  const owners = beginAll(asking, coverage, inbox);
+  const hear = ({ reading, reply }: Heard): Begun | undefined => {
+    const step = stepIn(reply);
+    if (step instanceof Failure || step.kind !== 'rows') {
+      memory.release(totalLength(reading.chunks));
+      results.push(step instanceof Failure ? step : step.kind);
+      return undefined;
+    }
+    take(reading, step, memory);
+    return { reading, step };
+  };
+  const goOn = ({ reading, step }: Begun): void => {
+    if (step.job === undefined) results.push(shareOf(reading, step.summary, memory));
+    else inbox.send(reading, { kind: 'resume', job: step.job, partition: firstOf(reading) });
+  };
+  while (begun.length + results.length < owners) {
+    const one = hear(yield* inbox.next());
+    if (one !== undefined) begun.push(one);
+  }
+  if (!(yield* mayGoOn(asking, coverage, begun))) return undefined;
+  for (const one of begun) goOn(one);
+  while (results.length < owners) {
+    const one = hear(yield* inbox.next());
+    if (one !== undefined) goOn(one);
+  }
+  return results;
+}
+
+/** Checks all snapshots once the last is taken. If they are in vain, their jobs are dropped. */
+function* mayGoOn(
+  { search, schema }: Asking,
+  { question, left, shares, unpause }: Coverage,
+  begun: readonly Begun[],
+): SearchTask<boolean> {
+  // Counts of terms are older than the results anyway, and hide no document.
+  if (question.kind !== 'results') return true;
+  const taken = begun.map(({ reading: { covered, seqs } }) => ({ partitions: covered, seqs }));
+  if (taken.reduce((sum, { partitions }) => sum + partitions.length, 0) < left.size) return true;
+  const isWhole = yield* areUntouched(search, schema.prefixes, [...shares, ...taken]);
+  unpause();
+  for (const { reading, step } of begun)
+    if (!isWhole && step.job !== undefined)
+      release(search, firstOf(reading), { kind: 'drop', job: step.job });
+  return isWhole;
+}
+
+/** Returns the number of owners that are asked. */
+function beginAll({ search, catalog, args }: Asking, { question, left }: Coverage, inbox: Inbox): number {
   const view = search.gateway.view();
   const byOwner = new Map<SlaveId | undefined, Partition[]>();
   for (const partition of left) addTo(byOwner, view && ownerOf(view, partition)?.slave, partition);
-  const inbox = new Inbox(search);
   for (const [slave, wanted] of byOwner) {
     const request = {
       kind: 'begin',
@@ -126,20 +216,7 @@ function* round(
     } as const;
     inbox.send({ slave, wanted, covered: [], seqs: [], count: 0, chunks: [] }, request, args);
   }
-  const results: (Share | Setback)[] = [];
-  while (results.length < byOwner.size) {
-    const { reading, reply } = yield* inbox.next();
-    const step = stepIn(reply);
-    if (step instanceof Failure || step.kind !== 'rows') {
-      memory.release(totalLength(reading.chunks));
-      results.push(step instanceof Failure ? step : step.kind);
-      continue;
-    }
-    take(reading, step, memory);
-    if (step.job === undefined) results.push(shareOf(reading, step.summary, memory));
-    else inbox.send(reading, { kind: 'resume', job: step.job, partition: firstOf(reading) });
-  }
-  return results;
+  return byOwner.size;
 }
 
 const firstOf = ({ covered, wanted }: Reading): Partition => covered[0] ?? wanted[0] ?? partitionAt(0);

@@ -14,7 +14,7 @@ import type { RetryQueue } from '../../redis/resp/suspension/retry-queue.ts';
 import { SuspendedCommand } from '../../redis/resp/suspension/suspended-command.ts';
 import { cursorWorkOf } from '../../redis/search/commands/queries.ts';
 import { SearchState } from '../../redis/search/commands/search-state.ts';
-import { hasLeft } from '../transactions/committing.ts';
+import { hasLeft } from '../waves/waves.ts';
 import { ftAdd } from './adding.ts';
 import { CatalogRelay } from './catalog-relay.ts';
 import type { Search, SearchGateway } from './context.ts';

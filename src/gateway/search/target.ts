@@ -6,14 +6,12 @@ import { argAt } from '../../redis/search/commands/call.ts';
 import { type Access, checkAccess, checkParsed } from '../../redis/search/commands/target.ts';
 import { noSuchIndex, searchError } from '../../redis/search/errors.ts';
 import type { Definition } from '../../redis/search/ring/messages.ts';
-import type { IndexSchema } from '../../redis/search/schema/index-schema.ts';
 import { parseStoredSchema } from '../../redis/search/schema/parser.ts';
 import { catalogOf, type Search } from './context.ts';
 import type { Asking } from './covering.ts';
 import type { SearchTask } from './search-task.ts';
 
 export interface Index extends Asking {
-  readonly schema: IndexSchema;
   readonly definition: Definition;
 }
 

@@ -1,7 +1,6 @@
 /**
  * Scatter-gather commands need several subrequests ("questions") to partitions for one reply. They are SCAN, KEYS and
- * RANDOMKEY (`key-listing.ts`), FLUSHALL (`generic/flush-command.ts`), and the label queries of time series
- * (`label-queries.ts`). This file defines the subrequests.
+ * RANDOMKEY (`key-listing.ts`), and FLUSHALL (`generic/flush-command.ts`). This file defines the subrequests.
  *
  *     SCAN 0 ─► keys of partition 0? ─► of partition 1? ─► … ─► [cursor, keys]
  *
@@ -12,7 +11,7 @@
  * A command that covers the whole cluster fails as soon as one partition cannot answer (protocol W6).
  */
 import { addAll, addTo } from '../../common/util/add-to.ts';
-import { type Key, key, type Partition } from '../../common/ids.ts';
+import { type Key, key, type Partition, partition as partitionAt } from '../../common/ids.ts';
 import { Failure, isList, type Reply } from '../../common/reply.ts';
 import { partitionOf, slotsOf, nearestSlotIn } from '../../common/slot.ts';
 import { type ScanPosition, slotOfCursor } from '../keyspace/cursor-table.ts';
@@ -21,8 +20,7 @@ import { type ScanPosition, slotOfCursor } from '../keyspace/cursor-table.ts';
  * A request to one partition. `keys`: a page of its keys, from a given position. `cursor`: a page from one of the
  * owner's cursors, plus the next cursor. `delete`: delete these keys. `databases`: which databases have keys in the
  * partition, and how many. `flush`: empty the partition at once and reply 1, or reply 0 if a database other than the
- * named one has keys. `series`: the time series that match the label query in `args`. `indexes`: drop a ring's
- * search indexes.
+ * named one has keys. `indexes`: drop a ring's search indexes.
  */
 export type Question =
   | KeysQuestion
@@ -34,12 +32,6 @@ export type Question =
       readonly keys: readonly Buffer[];
     }
   | FlushQuestion
-  | {
-      readonly kind: 'series';
-      readonly partition: Partition;
-      readonly database: number;
-      readonly args: readonly Buffer[];
-    }
   | { readonly kind: 'indexes'; readonly partition: Partition }
   | { readonly kind: 'databases'; readonly partition: Partition };
 
@@ -79,6 +71,14 @@ export const TOGETHER = 32;
 interface Populated {
   readonly database: number;
   readonly places: ScanPosition[];
+}
+
+/** DBSIZE at the gateway of a single partition. */
+export function* keyCountOf(database: number): ScatterGather {
+  const [reply] = yield [{ kind: 'databases', partition: partitionAt(0) }];
+  if (reply instanceof Failure) return reply;
+  if (!isList(reply) || !reply.every(isList)) return invalidReply;
+  return reply.find(([number]) => number === database)?.[1] ?? 0;
 }
 
 /** `PIAZZA KEYSPACE`: lists the databases that have keys, so that clients need not query thousands of them. */
@@ -143,8 +143,9 @@ export function* look(
   places: readonly ScanPosition[],
   { partitions, database, count, match, type, hasExpired, isVisible = () => true }: KeysQuery,
 ): Asking<Round> {
-  const questions = places.map((place) => ({
-    ...({ kind: 'keys', partition: partitionOf(place.slot, partitions) } as const),
+  const questions = places.map((place): KeysQuestion => ({
+    kind: 'keys',
+    partition: partitionOf(place.slot, partitions),
     database,
     place,
     count,

@@ -4,9 +4,8 @@
  *     write('blpop', blpop, '…', { blocks: { timeout: (args) => timeoutOf(args.at(-1)), type: 'list', wakes: 'first', isWokenBy } })
  *
  * The command's function never blocks: it answers nil if there is nothing. The partition's owner then runs it again
- * whenever one of its keys may be ready (`slave/serving/blocking`). For keys of several partitions, the client's
- * gateway retries instead (`frontend/blocking/retrying-clients.ts`). Only those retries use `retry`, `probe` and
- * `onWrongType`.
+ * whenever one of its keys may be ready (`slave/serving/blocking`). For keys of several partitions, each owner
+ * wakes the client instead, and its gateway runs the command (`frontend/blocking/spanning-wait.ts`).
  */
 import type { Key } from '../../common/ids.ts';
 import type { Failure, Reply } from '../../common/reply.ts';
@@ -44,18 +43,8 @@ export interface BlockingRule {
   readonly retryMs?: (args: Args) => number | undefined;
   /** Resolves arguments whose meaning changes over time, such as `$` in XREAD. Runs before the first attempt. */
   readonly resolve?: (args: Args, query: Query, then: (resolved: Args | Failure) => void) => void;
-  /** The command to send when this key may be ready. By default, the original command. */
-  readonly retry?: (args: Args, ready: Key) => Args;
-  /**
-   * Checks, without popping, whether the command would find nothing; `isEmpty` is undefined if that is unknown. This
-   * keeps a new client from overtaking blocked ones. Without a probe, every new client makes an attempt.
-   */
-  readonly probe?: (keys: readonly Key[], query: Query, hear: (isEmpty: boolean | undefined) => void) => void;
-  /**
-   * Called when a retry gets WRONGTYPE. The finding `other-type` keeps the client blocked. By default, the client gets
-   * the error.
-   */
-  readonly onWrongType?: (keys: readonly Key[], query: Query, hear: (finding: Finding) => void) => void;
+  /** A blocking command that finds something if this one does at some of its keys, given by their places among them. */
+  readonly part: (args: Args, places: readonly number[]) => Args;
 }
 
 /** The keyspace events that never add elements to a key. */
@@ -69,7 +58,6 @@ export const mayAddElements = (events: readonly string[]): boolean =>
 
 /**
  * The result of one attempt to run the command at the key's owner (primary). `answer`: an element, or an error for the
- * client. `nothing`: no element yet. `other-type`: a key holds another type. `refused`: nothing was done, and a later
- * attempt may succeed.
+ * client. `nothing`: no element yet. `refused`: nothing was done, and a later attempt may succeed.
  */
-export type Finding = 'answer' | 'nothing' | 'other-type' | 'refused';
+export type Finding = 'answer' | 'nothing' | 'refused';

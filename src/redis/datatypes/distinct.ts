@@ -3,8 +3,10 @@
  * length alone.
  */
 import { checksum } from '../../common/util/checksum.ts';
-import type { Elements } from '../keyspace/elements.ts';
+import type { PackedElements } from '../keyspace/packed.ts';
+import { checksumAt } from '../keyspace/pages/names.ts';
 import { checkCount, ResultBudget } from '../keyspace/result-budget.ts';
+import { memberAt, type Operand } from './operand.ts';
 
 /** V8 stores integers up to this size without allocating memory. */
 const SMALL_INTEGER = 2 ** 30 - 1;
@@ -21,16 +23,17 @@ export class DistinctMembers {
   readonly #before: number[] = [];
 
   /** @throws CommandError if one of these sets alone has too many members. */
-  constructor(sets: readonly Elements[]) {
-    for (const { size } of sets) checkCount(size);
+  constructor(sets: readonly Operand[]) {
+    for (const { members } of sets) checkCount(members.size);
   }
 
   /**
    * Adds a member unless it is already present, and returns its index in `members`.
    * @throws CommandError if there are too many members.
    */
-  add(member: Buffer): number {
-    const sum = checksum(member) & SMALL_INTEGER;
+  add(source: Operand, page: PackedElements, at: number): number {
+    const member = memberAt(source, page, at);
+    const sum = (source.tree === undefined ? checksum(member) : checksumAt(page, at)) & SMALL_INTEGER;
     const last = this.#last.get(sum) ?? -1;
     for (let place = last; place >= 0; place = this.#before[place] ?? -1)
       if (this.members[place]?.equals(member) === true) return place;

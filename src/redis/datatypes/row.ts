@@ -69,15 +69,22 @@ interface Writing extends Reading {
 }
 
 /**
- * Marks a step of a cross-partition transaction, which never waits for a lock (protocol, Y1). One that `settles` ends an
- * attempt, and meets no limit (Y11).
+ * Marks a write of a round, which never waits for a lock (protocol, Y3). One that `settles` decides or finishes a round,
+ * and meets no limit (Y5).
  */
 type StepRole = 'runs' | 'settles';
 
 /** How a command on keys is evaluated. */
 export type Run =
-  /** With `awaitsWrites`, the read is ordered after all clients' uncommitted writes to its keys. */
-  | { readonly kind: 'read'; readonly read: Read; readonly awaitsWrites?: true; readonly step?: StepRole }
+  /** With `awaitsWrites`, the read is ordered after all clients' uncommitted writes to its keys.
+   * With `awaitsLocks`, it waits for any seal of its partition. */
+  | {
+      readonly kind: 'read';
+      readonly read: Read;
+      readonly awaitsWrites?: true;
+      readonly awaitsLocks?: true;
+      readonly step?: undefined;
+    }
   /**
    * With `takes`, the reply may be the only copy of data that the command removed. A transaction brings its `fingerprint`
    * for the quarantine (B4), which otherwise follows from the arguments.
@@ -110,7 +117,7 @@ export const read = (
   name: string,
   run: Read,
   summary: string,
-  { awaitsWrites, ...more }: Reading & { readonly awaitsWrites?: true; readonly step?: StepRole } = {},
+  { awaitsWrites, ...more }: Reading & { readonly awaitsWrites?: true } = {},
 ): Row => ({
   name,
   kind: 'read',

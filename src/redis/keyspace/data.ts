@@ -1,6 +1,7 @@
 /**
  * A read command is a function of its arguments and `Data`. A write command gets a write set instead (`write-set.ts`).
  */
+import type { CommandError } from './command-error.ts';
 import type { DatabaseMap } from './database-map.ts';
 import type { Key } from '../../common/ids.ts';
 import type { Reply } from '../../common/reply.ts';
@@ -15,6 +16,7 @@ import type { AllKeys, Entry } from './entry.ts';
 import type { Lookups } from './lookups.ts';
 import type { Pages } from './pages/open-pages.ts';
 import type { Time } from './time.ts';
+import type { HintedSet, VectorHints } from './vector-hints.ts';
 
 /** The view of the data that a read command gets. */
 export interface Data extends Time {
@@ -41,9 +43,11 @@ export interface Data extends Time {
   whole(entry: Entry): Entry;
   /**
    * The entry of a key that is not among the command's arguments, such as one that a pattern of SORT finds.
-   * @throws CommandError if the key is in another partition, or if the script time limit is exceeded.
+   * @throws CommandError if the key is in another partition, by default with the error of SORT, or if the script time limit is exceeded.
    */
-  beside(name: Key): Entry | undefined;
+  beside(name: Key, elsewhere?: CommandError): Entry | undefined;
+  /** Announces that each look-up will be made for each item, so that borrowed data is fetched for all of them at once. */
+  rehearse<Item>(items: readonly Item[], looks: readonly ((item: Item, data: Data) => unknown)[]): void;
   /** Whether the cluster has only one partition. */
   readonly holdsAll: boolean | undefined;
   /** @throws CommandError if the keys are spread over several partitions. */
@@ -73,6 +77,8 @@ export interface Data extends Time {
   script(args: readonly Buffer[], onWrite?: () => never): Reply;
   /** Runs a search command (`FT.*`). */
   search(args: readonly Buffer[]): Reply;
+  /** The index of the vector set at this key, if it has a complete one. */
+  vectorHints(name: Key, set: HintedSet): VectorHints | undefined;
 }
 
 export type Read = (args: readonly Buffer[], data: Data) => Reply;

@@ -37,6 +37,11 @@ export const FLUSH_KEY = keyElsewhere(SWAPS, key(Buffer.from('flush')));
 /** Whether a change is a swap or flush of databases, after which any key may hold something else. */
 export const isSwap = (change: Pick<KeyChange, 'key'>): boolean => databaseOf(change.key) === SWAPS;
 
+/** A flush or a swap, with the numbers that clients select. A flush without a database empties all. */
+export type DatabaseOrder =
+  | { readonly kind: 'flush'; readonly database: number | undefined }
+  | { readonly kind: 'swap'; readonly one: number; readonly other: number };
+
 const DISCARDED = 0x80_00;
 
 export class DatabaseMap {
@@ -80,6 +85,10 @@ export class DatabaseMap {
     return this.#size === 0 ? selected : keyIn(this.stored(databaseOf(selected)), nameOf(selected));
   }
 
+  selectedKey(stored: Key): Key {
+    return this.#size === 0 ? stored : keyIn(0, this.nameFor(stored));
+  }
+
   /** The name by which a command can address a stored key, whichever database is selected. */
   nameFor(stored: Key): Key {
     return keyElsewhere(this.selected(databaseOf(stored)), nameOf(stored));
@@ -103,6 +112,15 @@ export class DatabaseMap {
 
   swapped(one: number, other: number): DatabaseMap {
     return this.#changed(one, other, (stored) => this.isDiscarded(stored));
+  }
+
+  /** This map with further swaps. `swaps` maps the numbers that clients then select to those that they select now. */
+  after(swaps: DatabaseMap): DatabaseMap {
+    return DatabaseMap.#of(
+      Math.max(this.#size, swaps.#size),
+      (selected) => this.stored(swaps.stored(selected)),
+      (stored) => this.isDiscarded(stored),
+    );
   }
 
   /**
@@ -130,7 +148,15 @@ export class DatabaseMap {
   #changed(one: number, other: number, isDiscarded: (stored: number) => boolean): DatabaseMap {
     const storedAt = (selected: number): number =>
       this.stored(selected === one ? other : selected === other ? one : selected);
-    let size = Math.max(this.#size, one + 1, other + 1);
+    return DatabaseMap.#of(Math.max(this.#size, one + 1, other + 1), storedAt, isDiscarded);
+  }
+
+  static #of(
+    sizeMax: number,
+    storedAt: (selected: number) => number,
+    isDiscarded: (stored: number) => boolean,
+  ): DatabaseMap {
+    let size = sizeMax;
     while (size > 0 && storedAt(size - 1) === size - 1 && !isDiscarded(size - 1)) size -= 1;
     const record = Buffer.alloc(4 * size);
     for (let selected = 0; selected < size; selected += 1) {

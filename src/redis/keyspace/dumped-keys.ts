@@ -25,6 +25,8 @@ const weightOf = ({ length }: Key): number => 96 + length;
 export class DumpedKeys {
   /** The key that was dumped longest ago comes first. */
   readonly #versions = new KeyMap<number>();
+  /** The keys whose deletion was evaluated. It may have to wait and run again, so they stay until the next dump. */
+  readonly #ended = new KeyMap<Key>();
   readonly #bytesMax: number;
   #bytes = 0;
   #lastVersion: number;
@@ -35,9 +37,11 @@ export class DumpedKeys {
   }
 
   /**
-   * Drops the oldest keys beyond the limit. Called before a command's keys are noted, so that none of them is dropped.
+   * Drops the ended keys, and the oldest beyond the limit. Called before a command's keys are noted, so that none of
+   * them is dropped.
    */
   trim(): void {
+    for (const key of this.#ended.list()) this.forget(key);
     for (const key of this.#versions.keys()) {
       if (this.#bytes <= this.#bytesMax) return;
       this.forget(key);
@@ -57,9 +61,14 @@ export class DumpedKeys {
     return this.#versions.get(key);
   }
 
-  /** Drops a key that was restored, or whose migration has ended. */
+  end(key: Key): void {
+    if (this.#versions.has(key)) this.#ended.set(key, key);
+  }
+
+  /** Drops a key, as a RESTORE of it must. */
   forget(key: Key): void {
     noteProgress();
+    this.#ended.delete(key);
     if (this.#versions.delete(key)) this.#bytes -= weightOf(key);
   }
 }

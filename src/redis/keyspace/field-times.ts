@@ -28,8 +28,8 @@ const WITHOUT_TIMES = { code: HASH_CODE, layout: PAIRS };
 export const timedFieldsIn = (record: Buffer): RecordContents | undefined =>
   record[0] === HASH_CODE && hasKnownForm(record) ? decodeContents(TIMED_PAIRS, record) : undefined;
 
-export const isTimed = ({ isCollection, value }: Pick<Entry, 'isCollection' | 'value'>): boolean =>
-  isCollection && hasTimes(value);
+export const isTimed = (entry: Pick<Entry, 'isCollection' | 'value'>): boolean =>
+  entry.isCollection && hasTimes(entry.value);
 
 /** Whether the key has expired, or all its fields have. */
 export const isGone = (entry: Entry, now: Stamp): boolean =>

@@ -1,6 +1,5 @@
 /** The time of a command, and when entries expire. */
 import { type Stamp, stamp } from '../../common/time.ts';
-import type { Prng } from '../../common/util/prng.ts';
 import type { PackedElements } from './packed.ts';
 
 /** The time at which a command is evaluated. */
@@ -12,20 +11,10 @@ export interface Time {
    * clock never goes back, so one wrong wall clock reading can leave it ahead for a long time.
    */
   readonly aheadMs: number;
-  readonly repetition?: Repetition | undefined;
-}
-
-/** Marks a run whose time and random choices a transaction's next attempt may have to repeat (protocol, Y16). */
-export interface Repetition {
-  /** Stands for `now` in `wallTimeOf`. */
-  readonly now: () => number;
-  /** Page ids have their own generator, since each run needs another number of them. */
-  readonly pageRandom: Prng;
 }
 
 /** The time for TIME in scripts, and for new stream ids. */
-export const wallTimeOf = ({ now, aheadMs, repetition }: Time): number =>
-  (repetition?.now() ?? now) - aheadMs;
+export const wallTimeOf = ({ now, aheadMs }: Time): number => now - aheadMs;
 
 export const NEVER = 0;
 

@@ -11,6 +11,8 @@ import type { Failure, Reply } from '../../common/reply.ts';
 export interface Underlying extends Time, Conditions {
   /** The source of randomness for commands such as SRANDMEMBER. */
   readonly random: Prng;
+  /** The source of page ids, if it must not repeat where `random` does. */
+  readonly pageRandom?: Prng | undefined;
   readonly typeOfRecord: TypeOfRecord;
   /** Reports that a command treated a hash field as absent because it expired at `time`. */
   noteLapse?(time: number): void;

@@ -83,7 +83,7 @@ export class Workspace implements Under {
 
   /** The source of page ids. */
   get random(): Prng {
-    return this.#below.repetition?.pageRandom ?? this.#below.random;
+    return this.#below.pageRandom ?? this.#below.random;
   }
 
   get collections(): OpenCollections {
@@ -100,7 +100,7 @@ export class Workspace implements Under {
     }
     const found = this.#below.find(key);
     // One look at a value is never measured, so that a full server can delete it. What keeps the value draws all of it.
-    draw(Math.min(found?.value.length ?? 0, MEASURED_BYTES / 2));
+    draw(Math.min(found?.deferredBytes ?? found?.value.length ?? 0, MEASURED_BYTES / 2));
     if (found === undefined || !isGone(found, this.#request.expiredUpTo)) return found;
     (this.#expired ??= new KeyMap<Key>()).set(key, key);
     return undefined;

@@ -22,7 +22,7 @@
  */
 import { KeyMap } from '../../common/util/key-map.ts';
 import type { Message } from '../../common/pubsub.ts';
-import { type DatabaseMap, UNSWAPPED } from './database-map.ts';
+import { type DatabaseMap, type DatabaseOrder, UNSWAPPED } from './database-map.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import { type Key, keyIn } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
@@ -30,7 +30,7 @@ import type { Prng } from '../../common/util/prng.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import type { Stamp } from '../../common/time.ts';
 import type { DumpedKeys } from './dumped-keys.ts';
-import type { Replayed } from './locks/records.ts';
+import type { Replayed } from './replayed.ts';
 import type { User } from './rights.ts';
 import {
   KEY_BYTES_MAX,
@@ -56,6 +56,7 @@ import type { ScriptRunner, Underlying } from './underlying.ts';
 import { ELSEWHERE, TOO_LONG, TOO_MUCH, NO_SEARCH } from './command-error.ts';
 import type { Data } from './data.ts';
 import { isPast, NEVER, NO_TIME } from './time.ts';
+import type { HintedSet, VectorHints } from './vector-hints.ts';
 import { wholeOf, wholeStringOf, movedToPages, needsPages, copyOfLarge } from './whole-values.ts';
 import { Workspace } from './workspace.ts';
 
@@ -68,8 +69,15 @@ export interface ReadView extends Underlying {
   readonly scripts?: Scripts | undefined;
   /** Runs a search command (`FT.*`) on a write set on top of this view. */
   search?(args: readonly Buffer[], writeSet: WriteSet): Reply;
+  hintsOf?(set: HintedSet, writeSet: WriteSet): VectorHints | undefined;
   /** Like `below`, also in a ring. */
   partitionBelow?(changed: Changed): Committed;
+  /** Called before a command looks at the keys of all partitions. It throws if that must happen elsewhere. */
+  needAllKeys?(): void;
+  /** Makes this many look-ups, and throws `Missing` if any has. Only the conductor has this. */
+  tryAll?(count: number, look: (at: number) => unknown): void;
+  /** Has all partitions of a ring flush or swap databases when the command ends. Only the conductor has this. */
+  readonly orderRing?: ((order: DatabaseOrder) => Reply) | undefined;
 }
 
 export type Write = (args: readonly Buffer[], writeSet: WriteSet) => Reply;
@@ -144,10 +152,6 @@ export class WriteSet implements Data, ReadView {
     return this.#readView.aheadMs;
   }
 
-  get repetition(): ReadView['repetition'] {
-    return this.#readView.repetition;
-  }
-
   get random(): Prng {
     return this.#readView.random;
   }
@@ -198,6 +202,10 @@ export class WriteSet implements Data, ReadView {
 
   get scripts(): Scripts | undefined {
     return this.#readView.scripts;
+  }
+
+  get orderRing(): ReadView['orderRing'] {
+    return this.#readView.orderRing;
   }
 
   /** The effects of the whole request. */
@@ -283,17 +291,32 @@ export class WriteSet implements Data, ReadView {
     return { ...entry, value };
   }
 
-  beside(name: Key): Entry | undefined {
+  beside(name: Key, elsewhere = ELSEWHERE): Entry | undefined {
     // No key can be this long, and the store could not look it up.
     if (name.length > KEY_BYTES_MAX) return undefined;
     const key = this.keyOf(name);
-    if (!this.holds(keyIn(this.database, name))) throw ELSEWHERE;
+    if (!this.holds(keyIn(this.database, name))) throw elsewhere;
     if (this.isInScript && this.timer()()) throw TOO_LONG;
     this.stray();
     return this.#lookUp(key);
   }
 
+  rehearse<Item>(items: readonly Item[], looks: readonly ((item: Item, data: Data) => unknown)[]): void {
+    const view = this.#readView;
+    view.tryAll?.(items.length * looks.length, (at) =>
+      looks[at % looks.length]?.(
+        items[Math.floor(at / looks.length)] as Item,
+        new WriteSet(view, this.database),
+      ),
+    ); // In bounds.
+  }
+
+  needAllKeys(): void {
+    this.#readView.needAllKeys?.();
+  }
+
   allKeys(): AllKeys {
+    this.needAllKeys();
     const changed = this.#workspace.changedKeys();
     this.stray();
     return allKeysOf(changed, this);
@@ -436,6 +459,12 @@ export class WriteSet implements Data, ReadView {
     const isAlone = this.#readView.search !== undefined && (!writeSet.isPart || writeSet.isFromSource);
     if (this.holdsAll !== true && !isAlone) throw NO_SEARCH;
     return this.#readView.search?.(args, writeSet);
+  }
+
+  vectorHints(name: Key, set: HintedSet): VectorHints | undefined {
+    // The index finds the changes of earlier commands among the effects.
+    this.find(this.keyOf(name));
+    return this.#readView.hintsOf?.(set, this);
   }
 
   /** Whether this write set's command runs inside a transaction or a script. */

@@ -7,20 +7,26 @@
  * Each call has its own execution state, but the library's local variables persist, and are shared by its functions.
  * A call that is discarded leaves them as it found them (`Host.onUndo`). The host may bound what they keep
  * (`Task.onGrowth`).
+ *
+ * Stepwise calls (`suspension.ts`) have variables of their own, because other calls run while they are suspended, and
+ * before it is known whether they are discarded.
  */
 import { draw, MEASURED_BYTES } from '../../common/memory/drawing.ts';
 import { Failure } from '../../common/reply.ts';
 import { Exhausted, scriptMeterOf } from './limits.ts';
 import { libraryGlobals } from './globals.ts';
+import type { Host } from './host.ts';
 import { invoke } from './operators.ts';
 import { codeBytesOf } from './compiler/code.ts';
 import { type Program, programOf } from './compiler/program.ts';
 import { failureOf } from './replies.ts';
-import { type Ending, endingAfter, endingOf, messageOf, runOf, type Task } from './task.ts';
+import { type Ending, endingAfter, endingOf, endingOfStepwise, messageOf, runOf, type Task } from './task.ts';
 import { SyntaxFaultError } from './syntax/tokens.ts';
 import { Heat } from './translator/translate.ts';
 import { tableOfArguments } from './allocation.ts';
-import { type Chunk, type Host, LuaError, type LuaFunction, type Registered, type Run } from './values.ts';
+import { type Chunk, LuaError, type LuaFunction, type Registered, type Run } from './values.ts';
+import { callStepwise } from './compiler/stepwise-calls.ts';
+import type { Suspendable } from './suspension.ts';
 import { bytesKeptBy } from './kept-bytes.ts';
 
 const CHUNK: Chunk = { name: 'user_function', source: '@user_function' };
@@ -64,10 +70,16 @@ export class LibraryState {
   /** The registered functions, through which alone the variables can be reached. Undefined after `forget`. */
   #callbacks: readonly LuaFunction[] | undefined;
   #loadedBytes = 0;
+  #ofStepwiseCalls: LibraryState | undefined;
 
   constructor(program: Program) {
     this.#program = program;
     this.#heat = new Heat(program.source, CHUNK, libraryGlobals);
+  }
+
+  /** The library's second set of variables, which is loaded by the first call that uses it. */
+  get ofStepwiseCalls(): LibraryState {
+    return (this.#ofStepwiseCalls ??= new LibraryState(this.#program));
   }
 
   /** Runs the library's text, which registers the same functions each time. */
@@ -100,15 +112,39 @@ export class LibraryState {
 
   /** Calls the function that was registered at `place`. */
   call(place: number, name: string, task: Task): Ending {
-    if (this.#callbacks === undefined) this.load();
-    const callback = this.#callbacks?.[place];
+    const callback = this.#callbackAt(place);
     this.#heat.noteRun(task.hotRun);
-    this.#calls += 1;
-    const run = runOf(task, CHUNK);
-    run.number = this.#calls;
+    const run = this.#runOf(task);
     const ending = endingOf(run, name, () =>
       callback?.(run, tableOfArguments(run, task.keys), tableOfArguments(run, task.args)),
     );
+    return this.#afterGrowth(run, name, task, ending);
+  }
+
+  /** Like `call`, for a task with `callStepwise`. */
+  *stepwise(place: number, name: string, task: Task): Suspendable<Ending> {
+    const callback = this.#callbackAt(place);
+    const run = this.#runOf(task);
+    const ending = yield* endingOfStepwise(run, name, () =>
+      callStepwise(run, callback, [tableOfArguments(run, task.keys), tableOfArguments(run, task.args)]),
+    );
+    return this.#afterGrowth(run, name, task, ending);
+  }
+
+  #callbackAt(place: number): LuaFunction | undefined {
+    if (this.#callbacks === undefined) this.load();
+    return this.#callbacks?.[place];
+  }
+
+  #runOf(task: Task): Run {
+    this.#calls += 1;
+    const run = runOf(task, CHUNK);
+    run.number = this.#calls;
+    return run;
+  }
+
+  /** Tells the host what a call has added to the variables. The host may refuse the call. */
+  #afterGrowth(run: Run, name: string, task: Task, ending: Ending): Ending {
     if (!run.hasChangedLibrary || ending.cause === 'limit') return ending;
     this.hasChanged = true;
     try {
@@ -137,6 +173,10 @@ export class LibraryFunction {
 
   run(task: Task): Ending {
     return this.state.call(this.#place, this.name, task);
+  }
+
+  stepwise(task: Task): Suspendable<Ending> {
+    return this.state.ofStepwiseCalls.stepwise(this.#place, this.name, task);
   }
 }
 

@@ -73,12 +73,18 @@ export function callableOf(run: Run, callee: Value, what?: string): LuaFunction 
 /** This many arguments count as one level of JavaScript stack usage (`Run.levels`). */
 const ARGUMENTS_A_LEVEL = 16;
 
-/** Calls a function with any number of arguments. */
-export function applied(run: Run, called: LuaFunction, args: readonly Value[]): Result {
-  const levels = 1 + Math.floor(args.length / ARGUMENTS_A_LEVEL);
+/** Charges for a call with so many arguments. Returns the levels that the caller must subtract afterwards. */
+export function beginApplication(run: Run, count: number): number {
+  const levels = 1 + Math.floor(count / ARGUMENTS_A_LEVEL);
   // Copying the arguments takes about a step for each level that they fill.
   if (levels > 1) run.sizeMeter.spend(levels - 1);
   run.descend(levels);
+  return levels;
+}
+
+/** Calls a function with any number of arguments. */
+export function applied(run: Run, called: LuaFunction, args: readonly Value[]): Result {
+  const levels = beginApplication(run, args.length);
   const result = called(run, ...args);
   run.levels -= levels;
   return result;
@@ -87,14 +93,21 @@ export function applied(run: Run, called: LuaFunction, args: readonly Value[]): 
 /** The stack usage of a built-in function that calls back into Lua, in the units of `Run.levels`. */
 const LEVELS_BETWEEN = 10;
 
+/** Like `beginApplication`, for a call by a built-in function. The caller must also restore `Run.site`. */
+export function beginInvocation(run: Run, count: number): number {
+  const { chunk, line } = run.site;
+  run.meter.spend(1);
+  // The arguments are on the stack twice.
+  const levels = LEVELS_BETWEEN + Math.floor((2 * count) / ARGUMENTS_A_LEVEL);
+  run.descend(levels);
+  run.site = { chunk, line, name: '?', isInside: true };
+  return levels;
+}
+
 /** Calls a Lua value from a built-in function. */
 export function invoke(run: Run, callee: Value, ...args: readonly Value[]): Result {
   const { site } = run;
-  run.meter.spend(1);
-  // The arguments are on the stack twice.
-  const levels = LEVELS_BETWEEN + Math.floor((2 * args.length) / ARGUMENTS_A_LEVEL);
-  run.descend(levels);
-  run.site = { chunk: site.chunk, line: site.line, name: '?', isInside: true };
+  const levels = beginInvocation(run, args.length);
   const result = callableOf(run, callee)(run, ...args);
   run.site = site;
   run.levels -= levels;

@@ -1,21 +1,13 @@
 /** One run of a script or of a function: what it is called with, and how it ends. */
 import type { Meter } from '../../common/memory/meter.ts';
 import type { Reply } from '../../common/reply.ts';
+import type { Host } from './host.ts';
 import { Exhausted } from './limits.ts';
 import { textOf } from './operators.ts';
 import { failureOf, LINE_CHARACTERS_MAX, replyOf } from './replies.ts';
+import type { Suspendable } from './suspension.ts';
 import { strings } from './libraries/strings.ts';
-import {
-  type Chunk,
-  first,
-  type Host,
-  LuaError,
-  type Result,
-  Run,
-  Table,
-  typeOf,
-  type Value,
-} from './values.ts';
+import { type Chunk, first, LuaError, type Result, Run, Table, typeOf, type Value } from './values.ts';
 
 export interface Task extends Host {
   readonly keys: readonly Buffer[];
@@ -50,11 +42,28 @@ export const runOf = (host: Host & Pick<Task, 'meter' | 'seed'>, chunk: Chunk): 
  */
 export function endingOf(run: Run, name: string, action: () => Result): Ending {
   try {
-    return { reply: replyOf(run, first(action())), cause: 'return' };
+    return endingWith(run, action());
   } catch (error) {
     return endingAfter(run, name, error);
   }
 }
+
+export function* endingOfStepwise(
+  run: Run,
+  name: string,
+  action: () => Suspendable<Result>,
+): Suspendable<Ending> {
+  try {
+    return endingWith(run, yield* action());
+  } catch (error) {
+    return endingAfter(run, name, error);
+  }
+}
+
+const endingWith = (run: Run, result: Result): Ending => ({
+  reply: replyOf(run, first(result)),
+  cause: 'return',
+});
 
 /** The reply for an error of the script, or for a limit. Any other error is thrown again. */
 export function endingAfter({ site: { line, chunk } }: Run, name: string, error: unknown): Ending {

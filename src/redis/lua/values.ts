@@ -12,13 +12,13 @@
  */
 import type { Meter } from '../../common/memory/meter.ts';
 import { noteProgress } from '../../common/progress.ts';
-import type { Reply } from '../../common/reply.ts';
 import { borderOf, grownSizeOf, isIndex, TableLayout } from './layout.ts';
 import { ArgConverter } from './command-args.ts';
 import { SavedSlots } from './saved-slots.ts';
-import type { RedisVersion } from '../../common/redis-version.ts';
+import type { Host } from './host.ts';
 import { flatten, type LuaString, newString } from './lua-string.ts';
 import type { JsonSettings } from './json-settings.ts';
+import type { Suspendable } from './suspension.ts';
 
 /** `cjson.null`: a value that is neither nil nor false. */
 export class Null {
@@ -39,6 +39,8 @@ export interface Resumable {
   /** Whether the last `resume` has ended at a `yield`. */
   readonly hasYielded: boolean;
   resume(run: Run, args: Value[]): Result;
+  /** The stepwise form of `resume`. */
+  stepwise(run: Run, args: Value[]): Suspendable<Result>;
   /** Copies the suspended calls, and returns a function that puts them back. */
   save(run: Run): () => void;
   countIn(counter: Counter): void;
@@ -106,28 +108,6 @@ export interface Site {
 /** The call site after a tail call, when the caller is gone. */
 export const NOWHERE: Site = { chunk: { name: '?', source: '?' }, line: 0, name: '?' };
 
-/** The services that a script needs from the code that runs it. */
-export interface Host {
-  /**
-   * Runs a command for `redis.call`, and returns its reply in the given RESP version. An exception from this function
-   * ends the script; `pcall` cannot catch it.
-   */
-  readonly call: (args: readonly Buffer[], protocol: 2 | 3) => Reply;
-  /** Whether the script's user may run this command; `undefined` if there is no such command. */
-  readonly mayCall: (args: readonly Buffer[]) => boolean | undefined;
-  /** Writes a line to the server's log. `level` ranges from 0 (debug) to 3 (warning). */
-  readonly log: (level: number, text: string) => void;
-  /** The processor time so far, for `os.clock`. */
-  readonly processorMs: () => number;
-  /** The version that the `redis` table names. Defaults to that of a cluster without `--redis-version`. */
-  readonly redisVersion?: RedisVersion;
-  /**
-   * Takes a function that undoes a change to a library's variables. If the run is discarded, the host must call these
-   * functions, the last one first, before the library runs again.
-   */
-  readonly onUndo?: (undo: () => void) => void;
-}
-
 /** A function that a library has registered. */
 export interface Registered {
   readonly name: string;
@@ -156,6 +136,7 @@ export class Run {
   /** Whether the run has changed anything that its library has kept from earlier runs. */
   hasChangedLibrary = false;
   readonly host: Host;
+  readonly isStepwise: boolean;
   /** `KEYS` and `ARGV`, which functions of libraries do not have. */
   keys: Table | undefined;
   args: Table | undefined;
@@ -172,6 +153,8 @@ export class Run {
   /** The function and arguments of a pending call, which an outer loop is about to make (`CALL` in `code.ts`). */
   callee: LuaFunction | undefined;
   given = NONE;
+  /** In a stepwise run, the work that `CALL` requests instead, if a call may be suspended outside the loop. */
+  pending: Suspendable<Result> | undefined;
   /** The running coroutine, if any. */
   coroutine: Coroutine | undefined;
   protocol: 2 | 3 = 2;
@@ -191,6 +174,7 @@ export class Run {
     this.meter = of.meter;
     this.sizeMeter = of.meter;
     this.host = of.host;
+    this.isStepwise = of.host.callStepwise !== undefined;
     this.strings = of.strings;
     this.site = of.site;
     this.caller = of.site;

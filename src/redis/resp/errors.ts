@@ -5,8 +5,8 @@
  * Some errors repeat what the client sent. As in Redis, such a text ends at the first zero byte, and line breaks become
  * blanks. Otherwise an argument could end the error's line and forge another reply.
  */
-import { beginsWith, fault } from '../../common/fault.ts';
-import { Failure, type Reply } from '../../common/reply.ts';
+import { fault } from '../../common/fault.ts';
+import { Failure } from '../../common/reply.ts';
 import { VALUE_BYTES_MAX } from '../../common/limits.ts';
 
 export const syntaxError = new Failure('ERR syntax error');
@@ -28,9 +28,6 @@ export const crossSlot = new Failure("CROSSSLOT Keys in request don't hash to th
 export const tooLarge = fault('LIMIT');
 
 export const wrongType = new Failure('WRONGTYPE Operation against a key holding the wrong kind of value');
-
-export const isWrongType = (reply: Reply): boolean =>
-  reply instanceof Failure && beginsWith(reply, 'WRONGTYPE ');
 
 export const noView = fault('CLUSTERDOWN', 'this server does not know the cluster yet');
 

@@ -29,6 +29,18 @@ export interface Ticket {
   answerRaw(bytes: Buffer): void;
 }
 
+/** A ticket that passes its reply on, and then calls `then`. */
+export const followedBy = (ticket: Ticket, then: () => void): Ticket => ({
+  answer(reply) {
+    ticket.answer(reply);
+    then();
+  },
+  answerRaw(raw) {
+    ticket.answerRaw(raw);
+    then();
+  },
+});
+
 /** The command of a ticket. */
 interface Sized {
   /** In bytes. */

@@ -171,6 +171,8 @@ function discard(writeSet: WriteSet, key: Key): void {
 /** A flush that includes database 0 drops all but the settings (Q2). `database` is undefined for FLUSHALL. */
 export const outlastsFlush = (key: Key, database = 0): boolean => database !== 0 || key === SETTINGS_KEY;
 
+export const outlastsFlushOfRing = (key: Key): boolean => outlastsFlush(key) || key === LAST_SERIAL_KEY;
+
 /** Deletes the catalog records that a flush drops. Used when a flush deletes records one by one. */
 export function flushCatalog(writeSet: WriteSet, isOfAll: boolean): void {
   for (const [key] of catalogOf(writeSet.partitionKeys()))

@@ -24,3 +24,6 @@ export function advance<Result>(
     if (step.done === true || isLate()) return step;
   }
 }
+
+/** Runs the work without a pause. */
+export const finish = <Result>(work: Work<Result>): Result => advance(work, () => false).value as Result; // It is done.

@@ -28,7 +28,7 @@ export type Walk = Iterator<Sample, void>;
 const LIMIT = { records: 128, bytes: 1 << 20 };
 
 /** Reading this many bytes costs as much as the fixed overhead of one record. */
-const BYTES_A_RECORD = 4_096;
+const BYTES_A_RECORD = 1_024;
 
 /** Walks all keys in store order. That order is by hash, so each sample has old and new keys. */
 export function* allKeysOf(store: OrderedStore, table: Table): Walk {

@@ -5,7 +5,7 @@
  * These tasks run on the timer tick, each at its own pace. Safety depends on none of them. The work per tick is
  * bounded, so that it never stalls the event loop.
  */
-import { selectedCounts } from '../serving/reads/scan.ts';
+import { selectedCounts } from '../serving/reads/mapped-counts.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import { scaledToMemory } from '../../common/memory/limits.ts';
 import { severityOf } from '../../common/message/health.ts';
@@ -39,7 +39,6 @@ import {
   type Replica,
 } from '../replication/replica.ts';
 import { giveUpParked, remindOthers } from '../serving/requests/parked.ts';
-import { pausesEndAt } from '../serving/backup/pause.ts';
 import { ownOf, previousOf } from '../own-and-previous.ts';
 import { replicasOf, type State, TICK_MS, URGENT_TICK_MS } from '../state.ts';
 import { DatabaseCounts, type Keyspace } from '../../common/database-counts.ts';
@@ -52,6 +51,7 @@ import { indexReportsOf } from '../serving/search/reports.ts';
 import { probesDueAt, tendHealth } from '../control/probing.ts';
 import { takesManyKeys } from '../tables/checkpoint.ts';
 import { waitingKeysOf } from '../persistence/write-stall.ts';
+import { indexVectorSets } from '../serving/search/vector-hints.ts';
 import { tendIndexCache } from '../serving/search/caching.ts';
 import { indexSome } from '../serving/search/indexing.ts';
 
@@ -109,6 +109,7 @@ export function tick(state: State): void {
   evictSome(state);
   tendIndexCache(state);
   indexSome(state);
+  indexVectorSets(state);
   abandonDropped(replicas, host);
   scrubSome(state);
   checkpointTables(state, replicas);
@@ -121,7 +122,7 @@ export function tick(state: State): void {
 
 /** When the next tick is due if nothing happens before. An idle slave sleeps. */
 export const nextTickOf = (state: State): Instant =>
-  sooner(sooner(pausesEndAt(state), probesDueAt(state)), sooner(nextWorkAt(state), electionDueAt(state)));
+  sooner(probesDueAt(state), sooner(nextWorkAt(state), electionDueAt(state)));
 
 function nextWorkAt(state: State): Instant {
   const { host, parked, quiescing, replicas } = state;
@@ -309,9 +310,13 @@ const bytesOf = (replicas: readonly Replica[]): number =>
 const sumOf = (counts: Keyspace): number => counts.reduce((sum, [, { keys }]) => sum + keys, 0);
 
 function countsOf({ host }: State, replicas: readonly Replica[]): Keyspace {
-  const elsewhere = new DatabaseCounts();
   const waiting = replicas.reduce((sum, { table }) => sum + table.memtables.uncounted, 0);
   const isExact = waiting <= BUSY_KEYS && !isSlowToCount(host.tables, replicas);
+  return selectedCounts(replicas, (some) => storedCountsOf(host, some, isExact));
+}
+
+function storedCountsOf(host: State['host'], replicas: readonly Replica[], isExact: boolean): Keyspace {
+  const elsewhere = new DatabaseCounts();
   let keys = 0;
   for (const { table } of replicas)
     if (isExact && !table.isDamaged)
@@ -320,7 +325,7 @@ function countsOf({ host }: State, replicas: readonly Replica[]): Keyspace {
       elsewhere.add(table.elsewhere);
       keys += table.count;
     }
-  return selectedCounts(replicas, elsewhere.in({ keys, expiring: 0 }));
+  return elsewhere.in({ keys, expiring: 0 });
 }
 
 /**

@@ -17,7 +17,6 @@ import { hasDiscarded } from '../replication/discarded-databases.ts';
 import { isHeldBack } from '../migration/sender.ts';
 import { unlessBroken } from '../replication/table-damage.ts';
 import { isAuthority, isOpen, type Replica, stampNow } from '../replication/replica.ts';
-import { isPaused } from '../serving/backup/pause.ts';
 import { removeFields } from '../serving/writes/field-notes.ts';
 import { WriteBatch } from '../serving/writes/write-batch.ts';
 import { type State, URGENT_TICK_MS } from '../state.ts';
@@ -68,7 +67,7 @@ export function sweepWithin(state: State): number {
 
 export function sweepSome(state: State, replicas: readonly Replica[]): void {
   const { host, sweep } = state;
-  if (host.now - sweep.at < pauseOf(state) || isPaused(state)) return;
+  if (host.now - sweep.at < pauseOf(state)) return;
   sweep.at = host.now;
   const due = dueAmong(state, replicas);
   const ready = due.filter((replica) => !isRemoving(state, replica));
@@ -148,7 +147,7 @@ function removeExpired(state: State, batch: WriteBatch, replica: Replica, budget
   return Math.max(cost, awaitedCost);
 }
 
-/** A locked key keeps its fields, too (Y10). */
+/** A locked key keeps its fields, too (Y3). */
 const withoutLocked = (replica: Replica, keys: readonly Key[]): readonly Key[] =>
   mayHaveLocks(replica)
     ? keys.filter((key) => lockOn(replica, isFieldNote(key) ? keyIn(0, hashOfNote(key)) : key) === undefined)

@@ -102,6 +102,9 @@ const handlers: Handlers = {
       onFetched(replica, speaker.from, item, state.host);
     });
   },
+  round(state, { from }, { bytes }) {
+    state.extra.push({ kind: 'round', from, bytes });
+  },
 
   // The messages from here to `elected` are used by only some replication protocols.
   query(state, speaker, { sentAt, items }) {

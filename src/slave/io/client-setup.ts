@@ -58,7 +58,6 @@ export function clientServerOf(
     encryption: clientTlsOf(secret, config, log),
     secret,
     log: log.child('clients'),
-    crossSlot: (report) => tell({ kind: 'cross-slot', ...report }),
     shutDown: coordination && ((why) => ending.end(why)),
     saving,
     sentinelNames: config.sentinelName,

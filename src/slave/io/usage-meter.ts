@@ -13,7 +13,6 @@ import type { ClientServer } from './client-server.ts';
 import type { MachineRunner } from './machine-runner.ts';
 import { expiringKeysOf } from '../serving/reads/keyspace-stats.ts';
 import { leftoverRecordsOf } from '../replication/leftovers.ts';
-import { lockUsageOf } from '../serving/cross-partition/lock-usage.ts';
 
 interface Sources {
   readonly dir: string;
@@ -47,6 +46,7 @@ export class UsageMeter {
     const { share } = runner.state;
     const usage = {
       ...clients.usage,
+      ...clients.commands.rounds.usage,
       guards: clients.guards,
       dns: names.troubles,
       expiredKeys,
@@ -56,7 +56,6 @@ export class UsageMeter {
       misses,
       evictedKeys,
       appliedRecords,
-      locks: lockUsageOf(runner.state, { now: now(), wall: runner.wall() }),
       undoneScripts: runner.state.config.scripts.undone.count,
       leftoverRecords: leftoverRecordsOf(runner.state.replicas),
       ...(share && { usedBytes: share.usedBytes, isOutOfMemory: share.excessBytes > 0 && !share.canFree }),

@@ -7,7 +7,7 @@
  *
  * The hidden databases hold: the B+ tree pages of large values (pages), markers for pages to be removed (abandoned),
  * markers for hashes with expiring fields (field notes), the progress of a live migration (marks), the mapping made by
- * SWAPDB (swaps), the definitions of search indexes (indexes), locks and decisions (transactions), and the
+ * SWAPDB (swaps), the definitions of search indexes (indexes), the records of rounds (transactions), and the
  * labels of time series (labels).
  *
  * Invariant: each number below `ALL_DATABASES` is the code of exactly one database.

@@ -17,6 +17,8 @@ import { type DatabaseMap, isSwap } from '../../redis/keyspace/database-map.ts';
 import type { Effect } from '../../redis/keyspace/entry.ts';
 import type { Protocol } from '../../redis/resp/writer.ts';
 import type { User } from '../../redis/keyspace/rights.ts';
+import { Claim } from './claim.ts';
+import type { WriteSet } from '../../redis/keyspace/write-set.ts';
 import type { Once } from '../log/dedup-table.ts';
 
 /** The link of a gateway that has blocked clients. */
@@ -71,7 +73,11 @@ export interface Waiter {
   readonly keys: readonly Key[];
   /** When the command first blocked, by the partition's clock, or 0 if it has not blocked yet. */
   since: number;
-  /** Set while the waiter is blocked. */
+  /** Whether this is a part of a command over several partitions, which is woken instead of served (Y10). */
+  readonly isPart: boolean;
+  /** Set while a part is woken. It has then left its queues. */
+  claim: Claim<Waiter> | undefined;
+  /** Set while the waiter is blocked or woken. */
   blocked: { readonly among: Waiters; readonly command: BlockedCommand } | undefined;
   /** Whether the client has stopped waiting, so that the command must not block. */
   isWithdrawn: boolean;
@@ -113,15 +119,18 @@ export class WaiterQueue {
 }
 
 const NO_KEYS: readonly Key[] = [];
+const NOBODY: ReadonlySet<Waiter> = new Set();
 
 export class Waiters {
   /** The keys that may have data for their waiters, in the order in which they became ready. */
-  readonly ready = new KeyMap<true>();
-  /** The keys that were ready while a lock kept a waiter from being served (Y13). */
+  ready = new KeyMap<true>();
+  /** The keys that were ready while a lock kept a waiter from being served (Y10). */
   postponed: KeyMap<Key> | undefined = undefined;
   readonly #all = new Set<Waiter>();
   /** The queues, by key and then by group. */
   readonly #queues = new KeyMap<Map<string, WaiterQueue>>();
+  /** A claim outlasts its waiters until its key is served again, so that no write passes the next waiter. */
+  #claims = new KeyMap<Claim<Waiter>>();
   /** The number of waiters of each gateway. */
   readonly #gateways = new Map<GatewayLink, number>();
 
@@ -152,10 +161,73 @@ export class Waiters {
   }
 
   remove(waiter: Waiter): void {
-    const { keys, group, gateway } = waiter;
-    waiter.blocked = undefined;
+    const { gateway, claim } = waiter;
+    waiter.blocked = waiter.claim = undefined;
     this.#all.delete(waiter);
     if (gateway !== undefined) this.#countOff(gateway);
+    if (claim === undefined) this.#dequeue(waiter);
+    else this.#leave(claim, waiter);
+    if (this.#all.size === 0) this.#forgetKeys();
+  }
+
+  /** Nothing serves the keys of a partition without waiters, so they would stay contested. */
+  #forgetKeys(): void {
+    if (this.ready.size > 0) this.ready = new KeyMap();
+    if (this.#claims.size > 0) this.#claims = new KeyMap();
+    this.postponed = undefined;
+  }
+
+  #leave(claim: Claim<Waiter>, waiter: Waiter): void {
+    const { group } = waiter;
+    claim.woken.get(group)?.delete(waiter);
+    if (claim.woken.get(group)?.size === 0) claim.woken.delete(group);
+    this.ready.set(claim.key, true);
+  }
+
+  /** Returns false, since the waiter that has met the lock is not served. */
+  postpone(key: Key): false {
+    (this.postponed ??= new KeyMap()).set(key, key);
+    return false;
+  }
+
+  wake(waiter: Waiter, key: Key): void {
+    const claim = (waiter.claim = this.#claims.get(key) ?? new Claim(key));
+    claim.woken.set(waiter.group, (claim.woken.get(waiter.group) ?? new Set<Waiter>()).add(waiter));
+    this.#claims.set(key, claim);
+    this.#dequeue(waiter);
+  }
+
+  /** The woken waiters that compete with this one for the key's elements. */
+  wokenBefore({ rule, group }: Waiter, key: Key): ReadonlySet<Waiter> {
+    return (rule.wakes === 'first' ? this.#claims.get(key)?.woken.get(group) : undefined) ?? NOBODY;
+  }
+
+  claimOn(key: Key): Claim<Waiter> | undefined {
+    return this.#claims.get(key);
+  }
+
+  /** A claim on a key that the write set changes. */
+  claimAmong(writeSet: WriteSet): Claim<Waiter> | undefined {
+    if (this.#claims.size === 0) return undefined;
+    for (const { key } of writeSet.effects) {
+      noteProgress();
+      const claim = this.#claims.get(selectedKey(key, writeSet.databaseMap));
+      if (claim !== undefined) return claim;
+    }
+    return undefined;
+  }
+
+  endClaim(key: Key): void {
+    this.#claims.delete(key);
+  }
+
+  /** Whether waiters have yet to get what the key may have. */
+  isContested(key: Key): boolean {
+    return this.#claims.has(key) || this.ready.has(key) || this.postponed?.has(key) === true;
+  }
+
+  #dequeue(waiter: Waiter): void {
+    const { keys, group } = waiter;
     for (const key of keys) {
       noteProgress();
       const queues = this.#queues.get(key);

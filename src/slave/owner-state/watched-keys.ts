@@ -93,11 +93,13 @@ export class WatchedKeys {
    * Counts SWAPDB as a write to watched keys that exist in either database. If a transaction's swaps cancel out, the
    * databases involved are unknown, so every database counts as swapped.
    */
-  #noteSwap({ before, after, isStored }: Swap): void {
+  #noteSwap({ before, after, isStored, written }: Swap): void {
     const isUndone = before.record.equals(after.record);
     for (const counter of this.#counters.values()) {
       noteProgress();
       const database = databaseOf(counter.key);
+      // A write's event names the database that was selected, which may since have become this key's.
+      if (written.has(after.storedKey(counter.key))) counter.writes += 1;
       if (!isUndone && before.stored(database) === after.stored(database)) continue;
       if ([before, after].some((map) => isStored(map.storedKey(counter.key)))) counter.writes += 1;
     }
@@ -109,4 +111,6 @@ export interface Swap {
   readonly after: DatabaseMap;
   /** Whether a key exists, given with its stored database number. */
   readonly isStored: Exists;
+  /** The keys of the command's effects, with their stored database numbers. */
+  readonly written: Pick<KeyMap<unknown>, 'has'>;
 }

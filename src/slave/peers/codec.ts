@@ -53,6 +53,7 @@ interface Codec<Message extends PeerMessage> {
 }
 
 const COUNT_BYTES = 6;
+const LENGTH_BYTES = 4;
 const FLAG_BYTES = 1;
 const MODE_BYTES = 1;
 const CLOCK_BYTES = 8;
@@ -197,6 +198,17 @@ const takeOver: Codec<Of<'take-over'>> = {
   decode: (head) => ({ kind: 'take-over', ...epochItem.read(head), highest: head.epoch() }),
 };
 
+const round: Codec<Of<'round'>> = {
+  type: 31,
+  hasTail: false,
+  encode({ bytes }) {
+    const writer = startFrame(this.type, LENGTH_BYTES + bytes.length);
+    writer.bytes(bytes);
+    return [seal(writer)];
+  },
+  decode: (head) => ({ kind: 'round', bytes: Buffer.from(head.bytes()) }),
+};
+
 const copyBegin: Codec<Of<'copy-begin'>> = {
   type: 12,
   hasTail: false,
@@ -322,6 +334,7 @@ const codecs: { readonly [K in Kind]: Codec<Of<K>> } = {
   support: listCodec(26, supportItem, (items) => ({ kind: 'support', items })),
   elected: listCodec(27, electedItem, (items) => ({ kind: 'elected', items })),
   'take-over': takeOver,
+  round,
 };
 
 const byType: ReadonlyMap<number, Codec<PeerMessage>> = new Map(

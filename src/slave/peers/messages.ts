@@ -19,6 +19,7 @@
  *     candidacy ► support   "may I be the owner?" (raft)
  *     take-over             "be the owner in my place" (raft)
  *     elected               "I am the owner" (raft; told to every slave)
+ *     round                 between the conductor and the owners (`redis/rounds/steps.ts`)
  *     copy-begin ► copy-state ◄► copy-part      a snapshot for a learner
  *     copy-begin ► copy-offer ► copy-begin      or only what has changed, if it was a member before
  */
@@ -181,6 +182,7 @@ export type PeerMessage =
   | { readonly kind: 'candidacy'; readonly items: readonly CandidacyItem[] }
   | { readonly kind: 'support'; readonly items: readonly SupportItem[] }
   | { readonly kind: 'elected'; readonly items: readonly AdoptedConfiguration[] }
+  | { readonly kind: 'round'; readonly bytes: Buffer }
   | ({ readonly kind: 'take-over'; readonly highest: Epoch } & EpochItem)
   | { readonly kind: 'probe'; readonly sentAt: number; readonly items: readonly ProbeItem[] }
   | { readonly kind: 'position'; readonly echo: number; readonly items: readonly PositionItem[] }

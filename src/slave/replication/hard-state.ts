@@ -111,6 +111,8 @@ function standStill(replica: Replica, host: Host): void {
   }
   replica.hasCaughtUp ||= replica.role.kind === 'owner' && replica.role.phase === 'open';
   replica.role = atRest(replica.role);
+  // Only an open partition is told to drop its hold, so a former owner would keep it for good (Y3).
+  replica.prepared.hold = undefined;
   replica.electionState.candidacy = undefined;
   // Parked requests may be waiting for something that will no longer happen. Retry them, so that they are refused.
   host.released.add(replica);

@@ -26,7 +26,7 @@ interface Drafted {
 const NOTHING: readonly string[] = [];
 
 /** The partitions whose changes have listeners. */
-export type WantedNotifications = 'none' | 'owned' | 'all';
+export type WantedNotifications = 'none' | 'all';
 
 export interface NotificationRequest {
   readonly kind: 'notifications';
@@ -36,7 +36,6 @@ export interface NotificationRequest {
 }
 
 export class Notifications {
-  isOfFollowers = true;
   /** `notify-keyspace-events` */
   events = '';
   /** Whether `events` has the classes for overwritten keys, and those for the fields of hashes. */
@@ -75,7 +74,7 @@ export class Notifications {
   settle(entry: Entry, ownedIn: Epoch | undefined, map = UNSWAPPED): void {
     const isOwner = ownedIn !== undefined;
     const drafted = this.#draftedAt(entry.partition, entry);
-    if (!(isOwner && drafted?.isWhole === true) && (isOwner || this.isOfFollowers)) {
+    if (!(isOwner && drafted?.isWhole === true)) {
       const shown = effectsOf(entry).filter((effect) => !isHidden(effect.key) || isSwap(effect));
       addAll(this.#told, map.selectedChanges(shown.map((effect) => changeOf(effect, entry, ownedIn))));
     }
@@ -113,7 +112,6 @@ export function notificationsFor(
 ): Notifications | undefined {
   if (wanted === 'none') return undefined;
   const notifications = before ?? new Notifications();
-  notifications.isOfFollowers = wanted === 'all';
   notifications.events = events;
   notifications.wantsOverwrites = /[oc]/.test(events);
   notifications.wantsFields = /[STIV]/.test(events);

@@ -11,7 +11,8 @@ import { KeyMap } from '../../common/util/key-map.ts';
 import type { Keeper } from '../../redis/keyspace/kept-collections.ts';
 import type { Effect } from '../../redis/keyspace/write-set.ts';
 import type { StoredValue } from '../tables/record.ts';
-import { LockTable } from '../log/lock-table.ts';
+import type { Seal } from '../log/seal.ts';
+import type { Hold } from '../owner-state/hold.ts';
 
 const RECENT_MAX = 8;
 
@@ -45,10 +46,10 @@ export class PreparedEffects {
   #older: { readonly layers: Deque<Layer>; readonly index: KeyMap<Effect> } | undefined;
   /** The sequence number of the last uncommitted flush (deletion of all keys), or 0 if there is none. */
   #flushSeq = 0;
-  /** The locks that uncommitted entries take, including any that they end again; undefined if there are none. */
-  locks: LockTable | undefined = undefined;
-  /** The entry of each of those locks, by the key of its record, oldest first. */
-  #lockSeqs: Map<Key, number> | undefined;
+  /** The last uncommitted write of the seal. `seal` is undefined if it is a deletion. */
+  sealed: { readonly seal: Seal | undefined; readonly seq: number } | undefined = undefined;
+  /** Like `keeper`, the hold ends with this object, since it may rest on entries that were cut off (Y3). */
+  hold: Hold | undefined = undefined;
 
   /** Whether a flush is uncommitted. It hides all committed data, so `has` is true for every key. */
   get hasFlush(): boolean {
@@ -60,6 +61,7 @@ export class PreparedEffects {
     this.#recent.length = 0;
     this.#older = undefined;
     this.#flushSeq = seq;
+    this.sealed = { seal: undefined, seq };
   }
 
   get isEmpty(): boolean {
@@ -86,14 +88,8 @@ export class PreparedEffects {
     return this.hasFlush || this.#effectOn(key) !== undefined;
   }
 
-  /** Notes that the entry `seq` writes this record of a lock. */
-  noteLock(record: Key, value: Buffer, seq: number): void {
-    (this.locks ??= new LockTable()).note(record, value);
-    (this.#lockSeqs ??= new Map()).set(record, seq);
-  }
-
   dropUpTo(seq: number): void {
-    if (this.#lockSeqs !== undefined) this.#dropLocks(this.#lockSeqs, seq);
+    if (this.sealed !== undefined && seq >= this.sealed.seq) this.sealed = undefined;
     if (seq >= this.#flushSeq) this.#flushSeq = 0;
     if (this.#older !== undefined) this.#dropOlder(this.#older.layers, this.#older.index, seq);
     const recent = this.#recent;
@@ -106,15 +102,6 @@ export class PreparedEffects {
     for (const effects of [...older, ...this.#recent.map((layer) => layer.effects)])
       for (const effect of effects.list())
         if (this.#effectOn(effect.key) === effect) yield [effect.key, latestOf(effect)];
-  }
-
-  #dropLocks(lockSeqs: Map<Key, number>, upTo: number): void {
-    for (const [record, seq] of lockSeqs) {
-      if (seq > upTo) return;
-      lockSeqs.delete(record);
-      this.locks?.note(record, undefined);
-    }
-    this.locks = this.#lockSeqs = undefined;
   }
 
   #effectOn(key: Key): Effect | undefined {

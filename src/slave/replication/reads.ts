@@ -91,8 +91,8 @@ export const mayReadStrongly = (replica: Replica, now: Instant, since: Instant):
 
 /**
  * Whether an uncommitted entry may touch one of the keys, or any key if `named` is empty. The owner tracks uncommitted
- * keys. A follower searches only a little of its log, since assuming "dirty" is always safe. A lock may name
- * any key (Y12).
+ * keys. A follower searches only a little of its log, since assuming "dirty" is always safe. A seal may name
+ * any key (Y5).
  */
 function isDirty({ role, log, committed, prepared, table }: Replica, named: readonly Key[]): boolean {
   if (log.end.seq === committed) return false;

@@ -3,12 +3,20 @@
  *
  *     the store's count ─► + memtable keys with a TTL ─► − replaced values that had a TTL
  *
- * The count is exact unless that takes too many reads. The mean is that of a sample, as in Redis.
+ * The count is exact unless that takes too many reads. The mean is that of a sample, as in Redis. What is read for
+ * either is kept (`ExpiryMemo`), so a count reads only for the keys that are new in a memtable since the last one.
  */
 import { databaseOf, DATABASES_MAX, type Key } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { TableStore } from '../../storage/table-store.ts';
-import { databaseSpan, dataKey, expirySpans, instantOfExpiry, keyOfExpiry } from '../log/store-layout.ts';
+import {
+  databaseSpan,
+  dataKey,
+  expirySpans,
+  instantOfExpiry,
+  keyOfExpiry,
+  type Span,
+} from '../log/store-layout.ts';
 import type { Memtable } from './memtable.ts';
 import { heldIn } from './memtables.ts';
 import { expiryOf, keyOfRecord } from './record.ts';
@@ -46,6 +54,36 @@ function meanIn(means: Map<number, Mean>, database: number): Mean {
   return mean;
 }
 
+/** Among the first `rows` rows of a memtable, how many have replaced a value with a time to live, by database. */
+interface Replaced {
+  rows: number;
+  readonly counts: Map<number, number>;
+}
+
+/** Stored keys with their expiry times, or 0. */
+type Sample = readonly (readonly [name: Key, expiresAt: number])[];
+
+/** What earlier counts have read. A table's samples are limited in size, and last until a checkpoint changes it. */
+export class ExpiryMemo {
+  readonly #replaced = new WeakMap<Memtable, Replaced>();
+  readonly #samples = new WeakMap<Table, { readonly digest: number; readonly bySpan: Map<string, Sample> }>();
+
+  replacedIn(memtable: Memtable): Replaced {
+    const replaced = this.#replaced.get(memtable) ?? { rows: 0, counts: new Map<number, number>() };
+    this.#replaced.set(memtable, replaced);
+    return replaced;
+  }
+
+  sampleOf(table: Table, { from }: Span, read: () => Sample): Sample {
+    const { digest } = table;
+    const known = this.#samples.get(table);
+    const bySpan = known?.digest === digest ? known.bySpan : new Map<string, Sample>();
+    const sample = bySpan.get(from.toString('latin1')) ?? read();
+    this.#samples.set(table, { digest, bySpan: bySpan.set(from.toString('latin1'), sample) });
+    return sample;
+  }
+}
+
 export class ExpiryCounts {
   /** The number of expiring keys, by database number in the store, which after SWAPDB differs from the client's. */
   readonly #counts = new Map<number, number>();
@@ -53,13 +91,12 @@ export class ExpiryCounts {
   readonly #sampled = new Map<number, Mean>();
   readonly #store: TableStore;
   readonly #budget: ReadBudget;
-  readonly #replaced: WeakMap<Memtable, boolean[]>;
+  readonly #memo: ExpiryMemo;
 
-  /** `replaced` caches, by memtable and row, whether the key's previous value had a time to live. */
-  constructor(store: TableStore, budget: ReadBudget, replaced: WeakMap<Memtable, boolean[]>) {
+  constructor(store: TableStore, budget: ReadBudget, memo: ExpiryMemo) {
     this.#store = store;
     this.#budget = budget;
-    this.#replaced = replaced;
+    this.#memo = memo;
   }
 
   countOf(database: number): number {
@@ -107,20 +144,21 @@ export class ExpiryCounts {
   }
 
   #addMemtable(table: Table, memtable: Memtable, mayStoredExpire: boolean): void {
-    const known = this.#replaced.get(memtable) ?? [];
-    this.#replaced.set(memtable, known);
-    for (let row = 0; row < memtable.size; row += 1) {
+    for (const [database, { count, sum }] of memtable.expiring) {
+      this.#note(database, count);
+      if (count > 0) meanIn(this.#held, database).add(sum / count, count);
+    }
+    const replaced = this.#memo.replacedIn(memtable);
+    for (const [database, count] of replaced.counts) this.#note(database, -count);
+    for (let row = replaced.rows; row < memtable.size; row += 1) {
       noteProgress();
       const database = memtable.databaseAt(row);
-      const expiresAt = memtable.expiryAt(row);
-      if (expiresAt > 0) meanIn(this.#held, database).add(expiresAt);
-      const before = known[row] ?? this.#didExpire(table, memtable, memtable.keyAt(row), mayStoredExpire);
-      if (before !== undefined && row === known.length) known.push(before);
+      const before = this.#didExpire(table, memtable, memtable.keyAt(row), mayStoredExpire);
       // If the old value is unknown, assume that it had a TTL if the new value has one, or if the key is deleted.
-      this.#note(
-        database,
-        Number(expiresAt > 0) - Number(before ?? (expiresAt > 0 || memtable.isDeletedAt(row))),
-      );
+      if (before ?? (memtable.expiryAt(row) > 0 || memtable.isDeletedAt(row))) this.#note(database, -1);
+      if (before === undefined || row !== replaced.rows) continue;
+      replaced.rows += 1;
+      if (before) replaced.counts.set(database, (replaced.counts.get(database) ?? 0) + 1);
     }
   }
 
@@ -140,13 +178,16 @@ export class ExpiryCounts {
 
   #sample(table: Table): void {
     for (const span of expirySpans(table.id)) {
-      const entries = storedRange(this.#store, table, span, INDEX_SAMPLE);
+      const entries = this.#memo.sampleOf(table, span, () =>
+        storedRange(this.#store, table, span, INDEX_SAMPLE).map((entry) => [
+          keyOfExpiry(entry),
+          instantOfExpiry(entry.key),
+        ]),
+      );
+      const { unmerged } = table.memtables;
       const means = new Map<number, Mean>();
-      for (const entry of entries) {
-        const name = keyOfExpiry(entry);
-        if (!table.memtables.unmerged.some((memtable) => heldIn(memtable, name)))
-          meanIn(means, databaseOf(name)).add(instantOfExpiry(entry.key));
-      }
+      for (const [name, at] of entries)
+        if (!unmerged.some((memtable) => heldIn(memtable, name))) meanIn(means, databaseOf(name)).add(at);
       this.#budget.samples -= entries.length;
       for (const [database, mean] of means) meanIn(this.#sampled, database).add(mean.value ?? 0, mean.count);
       if (entries.length === INDEX_SAMPLE.records) this.#sampleRecords(table);
@@ -160,11 +201,15 @@ export class ExpiryCounts {
   #sampleRecords(table: Table): void {
     for (const [database, count] of this.#counts) {
       if (count <= 0 || database >= DATABASES_MAX || this.#budget.samples <= 0) continue;
-      const records = storedRange(this.#store, table, databaseSpan(table.id, database), RECORD_SAMPLE);
+      const span = databaseSpan(table.id, database);
+      const records = this.#memo.sampleOf(table, span, () =>
+        storedRange(this.#store, table, span, RECORD_SAMPLE).map((one) => [
+          keyOfRecord(one),
+          expiryOf(one.value),
+        ]),
+      );
       const mean = new Mean();
-      for (const record of records)
-        if (expiryOf(record.value) > 0 && !table.memtables.has(keyOfRecord(record)))
-          mean.add(expiryOf(record.value));
+      for (const [name, at] of records) if (at > 0 && !table.memtables.has(name)) mean.add(at);
       this.#budget.samples -= records.length;
       if (mean.count > 0) this.#sampled.set(database, mean);
     }

@@ -93,6 +93,8 @@ export class Memtable {
   added = 0;
   readonly addedElsewhere = new DatabaseCounts();
   counted = 0;
+  /** The rows that have a time to live, and the sum of their expiry times, by database. */
+  readonly expiring = new Map<number, { count: number; sum: number }>();
   /** Pairs of a hash and its row plus 1, with linear probing. At most half of them are in use. */
   #index = new Int32Array(4 * ROWS_AT_FIRST);
   #rows = new Int32Array(ROW_WORDS * ROWS_AT_FIRST);
@@ -234,7 +236,18 @@ export class Memtable {
     rows[at + VALUE_FROM] = from;
     rows[at + VALUE_TO] = to;
     rows[at + ABOUT] = (database << 2) | (isDeleted ? DELETED : isCollection ? COLLECTION : STRING);
-    this.#expiries[row] = isDeleted ? 0 : expiresAt;
+    const expiry = isDeleted ? 0 : expiresAt;
+    if (expiry !== this.expiryAt(row)) this.#setExpiry(row, expiry);
+  }
+
+  #setExpiry(row: number, at: number): void {
+    const database = this.databaseAt(row);
+    const before = this.expiryAt(row);
+    let totals = this.expiring.get(database);
+    if (totals === undefined) this.expiring.set(database, (totals = { count: 0, sum: 0 }));
+    totals.count += Number(at > 0) - Number(before > 0);
+    totals.sum = totals.count === 0 ? 0 : totals.sum + (at - before);
+    this.#expiries[row] = at;
   }
 
   #dropValue(row: number): void {

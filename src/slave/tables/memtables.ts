@@ -136,7 +136,7 @@ export class Memtables {
   }
 
   /** Yields a span's rows in store order, each with its store key as a string. Nothing may be added meanwhile. */
-  *within(span: Span): IterableIterator<readonly [place: string, held: RowView]> {
+  *within(span: Span): Generator<readonly [place: string, held: RowView], undefined> {
     const { active, frozen } = this;
     const older = frozen && (this.#frozenOrder ??= new MemtableOrder(frozen, this.#id)).within(span);
     const newer = (this.#activeOrder ??= new MemtableOrder(active, this.#id)).within(span);

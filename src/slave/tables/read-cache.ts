@@ -6,7 +6,7 @@
  *
  * Entries live in a ring buffer, where new entries overwrite the oldest. The ring starts small, and grows only if
  * evicted keys are requested again, since keys that are read just once would fill any size. Commands other than GET
- * extract the value from the cached reply. Only strings and missing keys are cached, and no long or hidden keys;
+ * extract the value from the cached reply. Only short strings and missing keys are cached, and no long or hidden keys;
  * other reads use `record-cache.ts`. The cache does not check whether this slave may serve a key. Databases have their
  * stored numbers here, so SWAPDB invalidates nothing.
  *
@@ -22,7 +22,7 @@ import { isLongKey, SHORT_KEY_BYTES_MAX } from '../../common/limits.ts';
 import { slotOf } from '../../common/slot.ts';
 import type { OrderedStore } from '../../common/store/ordered-store.ts';
 import type { StoredValue } from './record.ts';
-import { RecordCache } from './record-cache.ts';
+import { RecordCache, SHORT_STRING_BYTES_MAX } from './record-cache.ts';
 import type { Table } from './tables.ts';
 
 /** The ring's maximum size. Memory is taken only as it is used. */
@@ -32,11 +32,8 @@ const FIRST_BYTES = 4 << 20;
 /** A full ring doubles if more than this fraction of its new entries are for keys that it had evicted. */
 const RETURNED_SHARE_MAX = 1 / 8;
 
-/** The largest cached value. Larger values cost little more to read than to send, and would evict many entries. */
-const VALUE_BYTES_MAX = 4_096;
-
 /** The largest reply: `$4096`, a line end, the value, and a line end. */
-export const REPLY_BYTES_MAX = VALUE_BYTES_MAX + 9;
+export const REPLY_BYTES_MAX = SHORT_STRING_BYTES_MAX + 9;
 
 /** `table's tag u32 │ partition << 16 | slot u32 │ key bytes u32 │ answer bytes u32 │ expires at f64` */
 const HEAD_BYTES = 24;
@@ -81,7 +78,7 @@ export class ReadCache {
   #returned = 0;
 
   /**
-   * `bytes` must be a power of two, and larger than the largest entry. The record cache gets an additional `bytes / 2`.
+   * `bytes` must be a power of two, and larger than the largest entry. The record cache gets three quarters as much.
    */
   constructor(bytes = scaledToMemory(RING_BYTES)) {
     this.records = new RecordCache(bytes / 2);
@@ -147,7 +144,8 @@ export class ReadCache {
 
   /** Caches a result of `lookup`, and returns the entry. Returns NONE if the value is too large, or not a string. */
   keep({ cacheTag, partition }: Table, name: Key, stored: StoredValue | undefined): number {
-    if (stored !== undefined && (stored.isCollection || stored.value.length > VALUE_BYTES_MAX)) return NONE;
+    if (stored !== undefined && (stored.isCollection || stored.value.length > SHORT_STRING_BYTES_MAX))
+      return NONE;
     const entry = this.#room();
     const from = entry + HEAD_BYTES;
     const keyEnd = putText(this.#ring, from, nameOf(name));

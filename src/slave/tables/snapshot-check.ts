@@ -9,6 +9,7 @@
 import { keyAbove, type StoredRecord } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { dataSpan, partitionOfTable, sumKey, type TableId } from '../log/store-layout.ts';
+import { storedVersionOf } from './pinned-memtables.ts';
 import { checkRecord, digestOf } from './record.ts';
 import { decodeSum } from './table-sum.ts';
 import type { StoreSnapshot } from '../../storage/table-store.ts';
@@ -73,9 +74,15 @@ export class SnapshotCheck {
     this.#isOver = true;
   }
 
-  /** Counts a record that the reader has taken. Its checksum must already be verified. */
+  /**
+   * Counts a record that the reader has taken. Its checksum must already be verified. If it is from a memtable, the
+   * record that it hides counts instead.
+   */
   take(record: StoredRecord): void {
-    if (this.#followsReader) this.#add(record);
+    const stored = storedVersionOf(record);
+    if (!this.#followsReader || stored === undefined) return;
+    if (stored !== record) checkRecord(stored.key, stored.value);
+    this.#add(stored);
   }
 
   #add({ key, value }: StoredRecord): void {

@@ -7,7 +7,7 @@ import {
   type RangeLimit,
   type StoredRecord,
 } from '../../common/store/ordered-store.ts';
-import type { Memtables } from './memtables.ts';
+import type { Memtables, RowView } from './memtables.ts';
 import { decodeRecord, keyOfRecord, type StoredValue } from './record.ts';
 import { dataSpan, placeInTable, type Span } from '../log/store-layout.ts';
 import { completeRange, type Table } from './tables.ts';
@@ -59,8 +59,8 @@ function partOf(found: Iterable<KeyedValue>, limit: RangeLimit, end: Buffer | un
     if (value !== undefined) records.push({ key, stored: value });
     count += 1;
     bytes += key.length + (value?.value.length ?? 0);
-    if (count >= limit.records || bytes > limit.bytes || end?.equals(place) === true)
-      return { records, next: place, last: key };
+    if (count >= limit.records || bytes > limit.bytes || place === end)
+      return { records, next: typeof place === 'string' ? Buffer.from(place, 'latin1') : place, last: key };
   }
   return { records, next: undefined, last: undefined };
 }
@@ -69,8 +69,8 @@ interface KeyedValue {
   readonly key: Key;
   /** Undefined if the key is deleted. */
   readonly stored: StoredValue | undefined;
-  /** The key's position in the store. */
-  readonly place: Buffer;
+  /** The key's position in the store: its record's own key, or in latin1 if only the memtables have it. */
+  readonly place: Buffer | string;
 }
 
 /** Merges stored records and memtable rows in store order. If both have a key, the memtables win. */
@@ -78,15 +78,21 @@ function* merged(
   records: readonly StoredRecord[],
   inMemtables: ReturnType<Memtables['within']>,
 ): Iterable<KeyedValue> {
-  let at = 0;
-  for (const [text, { key, stored }] of inMemtables) {
-    const place = Buffer.from(text, 'latin1');
-    for (let record = records[at]; record && record.key.compare(place) <= 0; record = records[(at += 1)])
-      if (!record.key.equals(place)) yield foundIn(record);
-    yield { key, stored, place };
+  let held = inMemtables.next().value;
+  for (const record of records) {
+    const text = held === undefined ? '' : record.key.toString('latin1');
+    for (; held !== undefined && held[0] < text; held = inMemtables.next().value)
+      yield heldAt(held[0], held[1]);
+    if (held?.[0] !== text) yield foundIn(record);
+    else {
+      yield heldAt(record.key, held[1]);
+      held = inMemtables.next().value;
+    }
   }
-  for (const record of records.slice(at)) yield foundIn(record);
+  for (; held !== undefined; held = inMemtables.next().value) yield heldAt(held[0], held[1]);
 }
+
+const heldAt = (place: KeyedValue['place'], { key, stored }: RowView): KeyedValue => ({ key, stored, place });
 
 function foundIn(record: StoredRecord): KeyedValue {
   const stored = decodeRecord(record.key, record.value);

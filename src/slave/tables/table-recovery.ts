@@ -4,7 +4,7 @@ import { DATABASE_MAP_KEY, DatabaseMap } from '../../redis/keyspace/database-map
 import { INDEXES, type Partition, TRANSACTIONS } from '../../common/ids.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { keyAbove, type OrderedStore, type StoredRecord } from '../../common/store/ordered-store.ts';
-import { LockTable } from '../log/lock-table.ts';
+import { RoundRecords } from '../log/seal.ts';
 import { type AllCounted, checkSum, TableAudit } from './audit.ts';
 import { decodeRecord } from './record.ts';
 import { START } from '../log/position.ts';
@@ -127,7 +127,7 @@ const recordsIn = ({ elsewhere }: Table, wanted: number): number =>
   elsewhere.list.find(([database]) => database === wanted)?.[1].keys ?? 0;
 
 function recoverLocks(store: OrderedStore, table: Table, expected: number): void {
-  const transactions = (table.transactions = new LockTable());
+  const transactions = (table.rounds = new RoundRecords());
   let found = 0;
   forEachRecord(store, databaseSpan(table.id, TRANSACTIONS), ({ key, value }) => {
     transactions.note(keyOfData(key, EMPTY), decodeRecord(key, value).value);

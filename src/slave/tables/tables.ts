@@ -30,6 +30,8 @@ import {
   DATABASES_MAX,
   type Key,
   keyBytes,
+  PAGES,
+  LABELS,
   type Partition,
   SWAPS,
   INDEXES,
@@ -58,8 +60,10 @@ import type { StoredDedupEntries } from './long-dedup-entries.ts';
 import type { TableScrub } from './table-scrub.ts';
 import type { Prefetch, TableStore } from '../../storage/table-store.ts';
 import type { IndexManager } from '../../redis/search/index/index-manager.ts';
+import type { IndexedPages } from '../../redis/search/vector-sets/set-index.ts';
 import { noteWritten, type TableIndexes } from './table-indexes.ts';
-import { LockTable } from '../log/lock-table.ts';
+import type { LabelIndex } from '../../redis/datatypes/time-series/labels/label-index.ts';
+import { RoundRecords } from '../log/seal.ts';
 
 /** The records of a wiped or flushed table that may still be in the store. */
 export interface Leftovers {
@@ -94,14 +98,18 @@ export interface Table {
   /** Whether the table may have collections on pages, or other hidden keys. */
   hasPages: boolean;
   readonly paged: PagedKeys;
+  /** The index of the label notes as of `applied`. Undefined until a query by labels needs it. */
+  labels: LabelIndex | undefined;
   /** Whether the table may have records of the search catalog. */
   hasCatalog: boolean;
-  /** The committed locks and decisions. Undefined if the table has no record of a cross-partition transaction. */
-  transactions: LockTable | undefined;
+  /** The committed records of rounds, and the locks of earlier formats. Undefined if the table has none. */
+  rounds: RoundRecords | undefined;
   /** Undefined until a tick or a search needs the table's indexes. */
   search: TableIndexes | undefined;
   /** In a ring: the slave's indexes, while they cover this table. */
   ringIndexes: IndexManager | undefined;
+  /** Undefined until one of the table's vector sets has an index. */
+  vectorPages: IndexedPages | undefined;
   /** Counts the changes of the search catalog, so that a ring hears of them. */
   catalogWrites: number;
   /** The database map as of `applied`, or undefined if its record is damaged. */
@@ -160,10 +168,12 @@ export const emptyTable = (
   longDedupEntries: new Map(),
   hasPages: false,
   paged: new PagedKeys(),
+  labels: undefined,
   hasCatalog: false,
-  transactions: undefined,
+  rounds: undefined,
   search: undefined,
   ringIndexes: undefined,
+  vectorPages: undefined,
   catalogWrites: 0,
   databaseMap: UNSWAPPED,
   expiring: 0,
@@ -316,9 +326,13 @@ function hold(table: Table, written: Written, { records }: Memory): void {
   const { database, isDeleted, expiresAt } = written;
   if (database >= DATABASES_MAX) holdHidden(table, written);
   if (table.search !== undefined) noteWritten(table.search, written);
-  if (database === 0)
-    table.ringIndexes?.mark(written.nameBuffer, written.keyFrom, written.keyTo, written.isCollection);
+  if (table.ringIndexes !== undefined) markForRing(table, written);
   if (!isDeleted && expiresAt > 0 && expiresAt < table.heldExpiry) table.heldExpiry = expiresAt;
+}
+
+function markForRing({ ringIndexes, databaseMap }: Table, written: Written): void {
+  if (written.database === databaseMap?.stored(0))
+    ringIndexes?.mark(written.nameBuffer, written.keyFrom, written.keyTo, written.isCollection);
 }
 
 function holdHidden(table: Table, written: Written): void {
@@ -326,16 +340,23 @@ function holdHidden(table: Table, written: Written): void {
   if (database === INDEXES) {
     table.hasCatalog = true;
     table.catalogWrites += 1;
-  } else if (database === TRANSACTIONS) holdOfTransaction(table, written);
+  } else if (database === TRANSACTIONS)
+    (table.rounds ??= new RoundRecords()).note(written.key, bytesIn(written));
   else table.hasPages ||= database !== APPLIED_OFFSETS;
-  if (database !== SWAPS) return;
+  if (database === PAGES) table.vectorPages?.get(written.key)?.mark(written.key);
+  if (database === LABELS) table.labels?.note(written.key, bytesIn(written));
+  if (database === SWAPS) holdSwap(table, written);
+}
+
+function holdSwap(table: Table, written: Written): void {
+  const indexed = table.databaseMap?.stored(0);
   table.databaseMap = mapIn(written);
+  if (indexed !== table.databaseMap.stored(0)) table.ringIndexes = undefined;
   if (table.search?.database !== table.databaseMap.stored(0)) table.search = undefined;
 }
 
-function holdOfTransaction(table: Table, { key, isDeleted, buffer, from, to }: Written): void {
-  (table.transactions ??= new LockTable()).note(key, isDeleted ? undefined : buffer.subarray(from, to));
-}
+const bytesIn = ({ isDeleted, buffer, from, to }: Written): Buffer | undefined =>
+  isDeleted ? undefined : buffer.subarray(from, to);
 
 const mapIn = ({ isDeleted, buffer, from, to }: Written): DatabaseMap =>
   isDeleted ? UNSWAPPED : new DatabaseMap(Buffer.from(buffer.subarray(from, to)));

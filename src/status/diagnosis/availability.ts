@@ -67,6 +67,8 @@ function unavailable(status: Status): readonly Finding[] | undefined {
     [...new Set(lost.flatMap((partition) => partition.slaves))].map(named).map(wordingOf(status)),
   );
   const where = partitions === 1 ? '' : ` in ${lost.length} of ${partitions} partitions`;
+  const isConductorLost = partitions > 1 && lost.some(({ partition }) => partition === 0);
+  const spanning = isConductorLost ? ', and so do transactions over several partitions' : '';
   return [
     {
       ...error,
@@ -74,7 +76,10 @@ function unavailable(status: Status): readonly Finding[] | undefined {
         ? 'no live machine has all the data'
         : `no live slave has the keys of ${counted(lost.length, 'partition', 'partitions')}`,
       advice: `start one of the servers that had the data: ${holders}. ${refused}If they are gone for good: piazza-client forfeit, and restore a backup`,
-      impact: { condition: 'unavailable', effect: `reads and writes fail with CLUSTERDOWN${where}` },
+      impact: {
+        condition: 'unavailable',
+        effect: `reads and writes fail with CLUSTERDOWN${where}${spanning}`,
+      },
     },
   ];
 }

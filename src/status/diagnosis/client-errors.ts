@@ -40,7 +40,7 @@ const ADVICE: ReadonlyMap<string, string> = new Map([
 
 const RESET = 'CONFIG RESETSTAT at each server clears the count';
 
-export function errorFindings({ status, events }: Observations): readonly Finding[] {
+export function errorFindings({ status }: Observations): readonly Finding[] {
   const usages = processReportsOf(status).flatMap(({ usage }) => usage ?? []);
   const unknown = summed(usages.flatMap(({ unknownCommands }) => unknownCommands));
   const commands = totalOf(usages.map(({ commands: count }) => ({ count })));
@@ -50,9 +50,8 @@ export function errorFindings({ status, events }: Observations): readonly Findin
     { name: 'ERR', count: -totalOf(unknown) },
   ]);
   const undone = totalOf(usages.map(({ undoneScripts: count = 0 }) => ({ count })));
-  const example = events.findLast(({ kind }) => kind === 'cross-slot')?.brief;
   return [
-    ...errors.filter(({ name }) => name === 'CROSSSLOT').map(({ count }) => crossSlot(count, example)),
+    ...errors.filter(({ name }) => name === 'CROSSSLOT').map(({ count }) => crossSlot(count)),
     ...(undone === 0 ? [] : [undoneScripts(undone)]),
     ...(unknown.length === 0 ? [] : [unknownCommands(unknown)]),
     ...errors
@@ -61,15 +60,12 @@ export function errorFindings({ status, events }: Observations): readonly Findin
   ];
 }
 
-/** The finding for CROSSSLOT errors. `example` names the command and the client of the latest error. */
-function crossSlot(count: number, example: string | undefined): Finding {
-  return {
-    level: 'warning',
-    check: 'crossslot',
-    text: `${counted(count, 'command was', 'commands were')} refused with CROSSSLOT${example === undefined ? '' : `, such as ${example}`}`,
-    advice: `connect to a gateway, or give keys that are used together the same {tag}. ${RESET}`,
-  };
-}
+const crossSlot = (count: number): Finding => ({
+  level: 'warning',
+  check: 'crossslot',
+  text: `${counted(count, 'command was', 'commands were')} refused with CROSSSLOT`,
+  advice: `connect to a gateway, or give keys that are used together the same {tag}. ${RESET}`,
+});
 
 const unknownCommands = (unknown: readonly NamedCount[]): Finding => ({
   level: 'warning',

@@ -23,7 +23,7 @@ import { quorumFindings } from './quorum.ts';
 import { resourceFindings } from './resources.ts';
 import { zoneFindings } from './zones.ts';
 import { sicknessFindings } from './sickness.ts';
-import { transactionFindings } from './transactions.ts';
+import { roundFindings } from './rounds.ts';
 import { usersFindings } from './users.ts';
 
 /** Below this uptime, a coordination server may not have heard from all other processes yet. */
@@ -51,7 +51,7 @@ const withLeader = (networkFindings: FindingsOf): readonly FindingsOf[] => [
   dnsFindings,
   resourceFindings,
   indexFindings,
-  transactionFindings,
+  roundFindings,
   archiveFindings,
 ];
 

@@ -36,7 +36,7 @@ export const checks = [
   'pause',
   'users',
   'locks',
-  'large-copies',
+  'rounds',
   'crossslot',
   'unknown-commands',
   'undone-scripts',

@@ -10,7 +10,7 @@ import { quorumText } from './quorum-text.ts';
 import { safetyText, zoneSafetyText } from './machines-text.ts';
 import type { Color, Paint } from './paint.ts';
 import { isMixed, statusTables, versionText } from './status-tables.ts';
-import { transactionsText } from './transactions-text.ts';
+import { roundsText } from './rounds-text.ts';
 import { waitingText } from '../../common/text/waiting-text.ts';
 
 /** Lost partitions beyond this number are only counted. */
@@ -39,7 +39,7 @@ function detailsOf(status: Status, { archived }: Diagnosis): readonly Detail[] {
     [zoneSafetyText(status), zoneSafety?.isSafe === true ? 'green' : 'yellow'],
     ...(isRing ? lostDetails(status) : []),
     [isRing ? quorumText(journal) : undefined, 'dim'],
-    [transactionsText(status), 'dim'],
+    [roundsText(status), 'dim'],
     [archived, 'dim'],
     [versionText(status), 'dim'],
   ];

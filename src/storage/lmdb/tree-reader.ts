@@ -32,6 +32,13 @@ export interface UnreadRecord {
   readonly index: number;
 }
 
+/** The records of a leaf from `first` up to, but not including, `end`. */
+interface Run {
+  readonly page: LmdbPage;
+  readonly first: number;
+  readonly end: number;
+}
+
 /** A part of the file, in bytes. */
 export interface Extent {
   readonly position: number;
@@ -136,18 +143,20 @@ export class TreeReader {
 
   *records(search: Search): IterableIterator<StoredRecord> {
     let last: Buffer | undefined;
-    for (const found of this.#found(search)) {
-      const key = found.page.keyAt(found.index);
-      if (search.onDamage !== undefined && last !== undefined && key.compare(last) <= 0) continue;
-      const value = attempt(() => valueOf(this.#version, found), search);
-      if (value === undefined) continue;
-      last = key;
-      yield { key, value };
-    }
+    for (const { page, first, end } of this.#found(search))
+      for (let index = first; index < end; index += 1) {
+        const key = page.keyAt(index);
+        if (search.onDamage !== undefined && last !== undefined && key.compare(last) <= 0) continue;
+        const value = attempt(() => valueOf(this.#version, { page, index }), search);
+        if (value === undefined) continue;
+        last = key;
+        yield { key, value };
+      }
   }
 
   *keys(from: Buffer, to: Buffer): IterableIterator<Buffer> {
-    for (const { page, index } of this.#found({ from, to })) yield page.keyAt(index);
+    for (const { page, first, end } of this.#found({ from, to }))
+      for (let index = first; index < end; index += 1) yield page.keyAt(index);
   }
 
   get #root(): PageRef {
@@ -165,28 +174,29 @@ export class TreeReader {
     return page;
   }
 
-  #found(search: Search): Iterable<UnreadRecord> {
+  #found(search: Search): Iterable<Run> {
     return this.#tree.depth === 0 || search.from.compare(search.to) >= 0
       ? []
       : this.#below(this.#root, search);
   }
 
-  *#below(ref: PageRef, search: Search): IterableIterator<UnreadRecord> {
+  *#below(ref: PageRef, search: Search): IterableIterator<Run> {
     const page = attempt(() => this.#page(ref), search);
     yield* page === undefined ? this.#remains(ref, search) : this.#within(page, search);
   }
 
-  *#within(page: LmdbPage, search: Search): IterableIterator<UnreadRecord> {
+  *#within(page: LmdbPage, search: Search): IterableIterator<Run> {
     const first = page.indexFor(search.from);
-    for (let index = first; index < page.count; index += 1) {
-      if ((page.isLeaf || index > first) && page.compare(index, search.to) >= 0) return;
-      if (page.isLeaf) yield { page, index };
-      else yield* this.#below(page.childAt(index), search);
-    }
+    if (page.isLeaf) yield { page, first, end: page.indexFor(search.to) };
+    else
+      for (let index = first; index < page.count; index += 1) {
+        if (index > first && page.compare(index, search.to) >= 0) return;
+        yield* this.#below(page.childAt(index), search);
+      }
   }
 
   /** The records that can be salvaged from a damaged page, whose keys cannot guide a search any more. */
-  *#remains(ref: PageRef, search: Search): IterableIterator<UnreadRecord> {
+  *#remains(ref: PageRef, search: Search): IterableIterator<Run> {
     const page = attempt(() => this.#unchecked(ref), search);
     if (page === undefined) return;
     const indexes = Array.from({ length: page.count }, (_, index) => index).filter((at) => page.isInside(at));
@@ -201,7 +211,7 @@ export class TreeReader {
     yield* indexes
       .filter((index) => isWithin(index, ref) && isWithin(index, { low: search.from, high: search.to }))
       .sort((one, other) => page.compare(one, page.keyAt(other)))
-      .map((index) => ({ page, index }));
+      .map((index) => ({ page, first: index, end: index + 1 }));
   }
 
   #page(ref: PageRef): LmdbPage {

@@ -3,7 +3,7 @@ import type { SlaveStatus } from '../../common/message/admin.ts';
 import { bytesText, counted, durationText } from '../../common/text/amounts.ts';
 import { type CheckFinding, type ClusterFacts, type SourceFacts, sumOf } from './finding.ts';
 
-/** Conservative estimates of the copy speed. `npm run bench -- moving-in` measures keys per second. */
+/** Conservative estimates of the copy speed. `npm run bench -- interfaces` measures keys per second. */
 const KEYS_PER_SECOND = 12_000;
 const BYTES_PER_SECOND = 20 << 20;
 

@@ -82,7 +82,7 @@ function ringFindings(used: Calls): readonly CheckFinding[] {
   if (several.length === 0) return [];
   const what = `${callsText(several)} if the keys are in several partitions`;
   const cure = 'keep such keys together with --together or a {tag}';
-  return [{ severity: 'note', text: `a ring takes longer for ${what}: if they are busy or large, ${cure}` }];
+  return [{ severity: 'note', text: `a ring takes longer for ${what}: if they are busy, ${cure}` }];
 }
 
 const mayCrossPartitions = (spec: CommandSpec | undefined): boolean =>

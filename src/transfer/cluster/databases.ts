@@ -7,6 +7,9 @@ import type { Context } from '../context.ts';
 
 const FIRST = '0';
 
+/** The most keys in a page of `findsKeys`. Its pages grow while they are empty, since deleted keys count toward a page. */
+const PAGE_KEYS_MAX = 4_096;
+
 type Asking = Pick<Context, 'cluster' | 'call'>;
 
 /** Runs a request, possibly with retries. */
@@ -33,10 +36,12 @@ export async function hasKeys(context: Asking, attempt?: Attempting): Promise<bo
  */
 export async function findsKeys({ cluster, call }: Asking): Promise<boolean> {
   let cursor = FIRST;
+  let count = 1;
   do {
-    const page = await cluster.scan(cursor, 1, call);
+    const page = await cluster.scan(cursor, count, call);
     if (page.records.length > 0) return true;
     ({ cursor } = page);
+    count = Math.min(2 * count, PAGE_KEYS_MAX);
   } while (cursor !== FIRST);
   return false;
 }

@@ -86,18 +86,21 @@ export function recordText(record: FoundKey & Pick<KeyRecord, 'database'>): stri
   const { written, encoding } = encoded((textOf) =>
     collection === undefined ? textOf(value) : jsonOf(collection, textOf),
   );
+  // Fields that are undefined are left out. Spreading optional fields would take longer than all the rest.
+  const { key: name, keyEncoding } = keyFieldsOf(key);
   return JSON.stringify({
-    ...keyFieldsOf(key),
-    ...(collection === undefined ? {} : { type: collection.type }),
+    key: name,
+    keyEncoding,
+    type: collection?.type,
     value: written,
     encoding,
-    ...(expiresAtMs === undefined ? {} : { expiresAt: expiresAtMs }),
-    ...(collection !== undefined && hasTimes(collection) ? { fieldsExpireAt: timesOf(collection) } : {}),
-    ...(database === 0 ? {} : { db: database }),
+    expiresAt: expiresAtMs,
+    fieldsExpireAt: collection !== undefined && hasTimes(collection) ? timesOf(collection) : undefined,
+    db: database === 0 ? undefined : database,
   });
 }
 
-const keyFieldsOf = (key: Buffer): object =>
+const keyFieldsOf = (key: Buffer): { readonly key: string; readonly keyEncoding?: Encoding } =>
   encodingOf(key) === 'utf8'
     ? { key: key.toString() }
     : { key: key.toString('base64'), keyEncoding: 'base64' };
@@ -235,7 +238,7 @@ function recordOf(fields: ReadonlyMap<string, unknown>, written: readonly Field[
   const place = placeIn(fields);
   if (place === undefined)
     return complaint(`has an invalid "db", which must be from 0 to ${DATABASES_MAX - 1}`);
-  const records = values.map((value) => ({ key, ...value, expiresAtMs, ...place }));
+  const records = values.map((value) => ({ key, expiresAtMs, ...place, ...value }));
   return parsedOf(records, index);
 }
 
@@ -274,7 +277,7 @@ function valuesIn(
     const { json } = typeNamed(type);
     if (json !== undefined) return json.read(content, (text) => bytesOf(text, encoding), items);
     if (!Array.isArray(content)) return `must be a list, with the texts of the ${type}`;
-    const sources = elementsIn(source);
+    const sources = content.some((text) => typeof text === 'number') ? elementsIn(source) : [];
     const texts = content.map((text, index) => textOf(text, sources[index] ?? '', encoding));
     return addTexts(type, texts, items, times);
   });

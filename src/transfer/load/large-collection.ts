@@ -14,6 +14,7 @@ import { type RecordContents, decodeContents } from '../../redis/keyspace/record
 import type { DumpRecord } from '../../redis/dumps/reader.ts';
 import { NEVER } from '../../redis/keyspace/time.ts';
 import { EMPTY } from '../../common/util/empty.ts';
+import type { Slot } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
 import { OK, type Reply } from '../../common/reply.ts';
@@ -197,12 +198,28 @@ export class LargeCollection {
   }
 }
 
+/** For each slot found so far, a number whose digits hash to it, and the next number to try. */
+const tags = { bySlot: new Map<Slot, number>(), next: 0 };
+
+function tagIn(slot: Slot): number {
+  for (; ; tags.next += 1) {
+    const tag = tags.bySlot.get(slot);
+    if (tag !== undefined) return tag;
+    tags.bySlot.set(slotOf(`${tags.next}`), tags.next);
+  }
+}
+
 /** A temporary key in the same slot as `key`, with a self-explanatory name. */
 export function keyBeside(key: Buffer, id: string, slotThere = slotOf): Buffer {
   const name = key.toString('latin1');
   const slot = slotThere(name);
+  const nameWith = (ending: string): string =>
+    `${name.slice(0, NAME_BYTES_MAX)} (part of a restore: ${id} ${ending})`;
+  const tagged = nameWith(`{${tagIn(slot)}}`);
+  if (slotThere(tagged) === slot) return Buffer.from(tagged, 'latin1');
+  // A brace in the key's name hides that tag. A search takes about as many tries as there are slots.
   for (let tries = 0; ; tries += 1) {
-    const plain = `${name.slice(0, NAME_BYTES_MAX)} (part of a restore: ${id} ${tries})`;
+    const plain = nameWith(`${tries}`);
     // A slot rule may give all such names one wrong slot. A tag overrides that rule.
     const beside = [slot, slotOf(plain)].includes(slotThere(plain)) ? plain : `{${tries}}${plain}`;
     if (slotThere(beside) === slot) return Buffer.from(beside, 'latin1');

@@ -6,6 +6,7 @@
  */
 import { payloadOf } from '../../redis/dumps/payload.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
+import { addAll } from '../../common/util/add-to.ts';
 import { RefusedError, UncertainError } from '../../client/errors.ts';
 import type { Args } from '../../client/args.ts';
 
@@ -42,13 +43,17 @@ return kept`;
 export function restoringAll(records: readonly KeyRecord[], keeps: boolean): Args {
   const isPlain =
     !keeps && records.every((one) => one.isCollection !== true && one.expiresAtMs === undefined);
-  if (isPlain) return ['MSET', ...records.flatMap(({ key, value }) => [key, value])];
-  const commands = records.flatMap((record) => {
-    const [arg = '', , ...rest] = restoring(record);
-    return [`${1 + rest.length}`, arg, ...rest];
-  });
-  const keys = records.map(({ key }) => key);
-  return ['EVAL', SCRIPT, `${keys.length}`, ...keys, keeps ? 'keep' : 'replace', ...commands];
+  const args: Args[number][] = isPlain
+    ? ['MSET']
+    : ['EVAL', SCRIPT, `${records.length}`, ...records.map(({ key }) => key), keeps ? 'keep' : 'replace'];
+  for (const record of records)
+    if (isPlain) args.push(record.key, record.value);
+    else {
+      const command = restoring(record);
+      args.push(`${command.length - 1}`, command[0] ?? '');
+      addAll(args, command.slice(2));
+    }
+  return args;
 }
 
 /**

@@ -12,8 +12,8 @@ import { Failure, isList, type Reply } from '../../common/reply.ts';
 import { Deque } from '../../common/util/deque.ts';
 import { ClientConnection } from '../../redis/resp/io/client-connection.ts';
 import { decodeReply, SIGN } from '../../redis/resp/scanner.ts';
-import { encodeCommand } from '../../redis/resp/writer.ts';
 import { AbortedError, type PiazzaError, RefusedError } from '../../client/errors.ts';
+import { CommandWriter } from '../../client/io/command-writer.ts';
 import { ConnectionError } from '../../client/io/replies.ts';
 import { codeOf, detailOf } from '../../client/retry.ts';
 import type { Args } from '../../client/args.ts';
@@ -50,6 +50,7 @@ export class RemoteServer {
   /** Resolves when the connection has ended, for whatever reason, with the error that commands get from then on. */
   readonly ended: Promise<PiazzaError>;
   readonly #wire: ClientConnection;
+  readonly #writer: CommandWriter;
   readonly #waiting = new Deque<Waiting>();
   readonly #opening: Opening;
   readonly #silence: NodeJS.Timeout;
@@ -94,6 +95,7 @@ export class RemoteServer {
         },
       },
     );
+    this.#writer = new CommandWriter(this.#wire);
     signal.addEventListener('abort', abort);
   }
 
@@ -106,7 +108,7 @@ export class RemoteServer {
   ask(args: Args): Promise<Reply> {
     if (this.#end !== undefined) return Promise.reject(this.#end);
     if (this.#waiting.length === 0) this.#silence.refresh();
-    this.#wire.send(encodeCommand(args));
+    this.#writer.write(args);
     return new Promise((resolve, reject) => this.#waiting.push({ resolve, reject }));
   }
 

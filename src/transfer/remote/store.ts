@@ -81,7 +81,7 @@ export class RemoteStore {
     const first = await firstOpened(endpoints, { signal });
     const about = await aboutDataServer(first);
     const isPiazza = about.has('piazza_version');
-    if (isPiazza) await checkGateway(first);
+    if (isPiazza) await Promise.all([checkGateway(first), dropOrder(first)]);
     const masters = isPiazza
       ? [{ endpoint: first.endpoint, slots: undefined, replicas: [] }]
       : await mastersOf(first);
@@ -187,6 +187,7 @@ export class RemoteStore {
   async #select(number: number): Promise<RemoteDatabase | undefined> {
     const servers = await connectionsTo(this.masters, this.#signal);
     for (const server of servers) {
+      if (this.isPiazza) await dropOrder(server);
       const reply = await server.ask(['SELECT', `${number}`]);
       if (!(reply instanceof Failure)) continue;
       for (const one of servers) one.close();
@@ -250,6 +251,12 @@ async function* databasesOf(gateway: RemoteServer): AsyncGenerator<readonly numb
 
 const connectionsTo = (masters: readonly Master[], signal: AbortSignal): Promise<readonly RemoteServer[]> =>
   Promise.all(masters.map(({ endpoint }) => RemoteServer.open(endpoint, { signal })));
+
+/**
+ * Lets a ring's gateway keep this connection's order only within a partition, which is several times cheaper. Callers
+ * await a reply before they send a command that depends on it. A refusal does no harm.
+ */
+const dropOrder = (gateway: RemoteServer): Promise<unknown> => gateway.ask(['PIAZZA', 'ONCE']);
 
 /**
  * Throws if the server is a single slave of a partitioned cluster rather than its gateway, since a slave shows only its

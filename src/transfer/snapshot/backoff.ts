@@ -34,11 +34,14 @@ export class Backoff {
   }
 
   /** Pauses because no slave has answered for partition `index`. */
-  async pause(index: number): Promise<void> {
-    const nowMs = this.#context.world.monotonicMs();
-    this.#sinceMs ??= nowMs;
-    if (nowMs - Math.max(this.#sinceMs, this.#answeredMs) > RETRY_MS_MAX) throw notShown(index, RETRY_MS_MAX);
-    await this.#sleep();
+  pause(index: number): Promise<void> {
+    return this.#pauseOr(() => notShown(index, RETRY_MS_MAX));
+  }
+
+  /** Pauses because a cut has failed. */
+  awaitCut(why: string): Promise<void> {
+    const text = `the ring could not be read at one instant for ${RETRY_MS_MAX / 1_000} seconds: ${why}`;
+    return this.#pauseOr(() => new RefusedError('TRYAGAIN', text));
   }
 
   /** Pauses because the owner of partition `index` has answered WAIT. */
@@ -46,6 +49,13 @@ export class Backoff {
     this.#answeredMs = this.#context.world.monotonicMs();
     this.#sinceMs ??= this.#answeredMs;
     if (this.#answeredMs - this.#sinceMs > CHECKPOINTS_MS) throw notShown(index, CHECKPOINTS_MS);
+    await this.#sleep();
+  }
+
+  async #pauseOr(refusal: () => RefusedError): Promise<void> {
+    const nowMs = this.#context.world.monotonicMs();
+    this.#sinceMs ??= nowMs;
+    if (nowMs - Math.max(this.#sinceMs, this.#answeredMs) > RETRY_MS_MAX) throw refusal();
     await this.#sleep();
   }
 

@@ -6,6 +6,12 @@ import { counted } from '../../common/text/amounts.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Context } from '../context.ts';
 
+/** The index of each partition's owner among the slaves, or -1. The ring names a lost partition's dead owner. */
+export async function liveOwnersOf({ cluster, call }: Context): Promise<readonly number[]> {
+  const { owners, slaves } = await cluster.ring(call);
+  return owners.map((owner) => (slaves[owner]?.state === 'dead' ? -1 : owner));
+}
+
 export class LostPartitions {
   readonly #context: Context;
   readonly #mayMiss: boolean | undefined;

@@ -1,14 +1,15 @@
 /**
  * The snapshot commands that a backup sends to slaves, through the gateway (`slave/serving/backup/snapshots.ts`).
  *
- * Each command goes to the owner of a partition. The caller decides their order.
+ * OPEN goes to the owner of a partition, and later commands to the slave that answered it. The caller decides their
+ * order.
  */
 import { admin } from '../../common/message/admin.ts';
 import { type Reply, Simple } from '../../common/reply.ts';
 import { key } from '../../common/ids.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
 import { slotOf } from '../../common/slot.ts';
-import { AnswerError, PiazzaError, RefusedError, TimeoutError } from '../../client/errors.ts';
+import { AnswerError, PiazzaError, TimeoutError } from '../../client/errors.ts';
 import { recordsOf } from '../../client/scan-page.ts';
 import type { Args } from '../../client/args.ts';
 import type { Context } from '../context.ts';
@@ -35,7 +36,7 @@ const REST_SHARE_MIN = 1 / 6;
 /** Stands for a reply that timed out. */
 const LATE = new Simple('LATE');
 
-export type SnapshotStep = 'FILL' | 'HOLD' | 'TAKE' | 'SALVAGE' | 'QUIESCE' | 'CAPTURE' | 'RELEASE';
+export type SnapshotStep = 'TAKE' | 'SALVAGE';
 
 export interface SnapshotPage {
   /** The arguments that request the next page. Undefined on a database's last page. */
@@ -119,16 +120,6 @@ export class SnapshotCommands {
   async say(arg: SnapshotStep, index: number, name: Buffer, rest: readonly string[] = []): Promise<string> {
     const reply = await this.#ask(arg, index, name, ...rest);
     return reply instanceof Simple ? reply.text : strange(arg);
-  }
-
-  /** Whether this partition's owner says that it knows of a cross-partition transaction. False if it cannot say. */
-  async hasParticipated(index: number): Promise<boolean> {
-    try {
-      return (await this.#ask('PARTICIPATED', index, '-')) === 1;
-    } catch (error) {
-      if (error instanceof RefusedError || error instanceof TimeoutError) return false;
-      throw error;
-    }
   }
 
   /** Closes a snapshot, even if the backup was aborted. If that fails, the snapshot expires in a minute. */

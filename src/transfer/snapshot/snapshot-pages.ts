@@ -13,7 +13,6 @@ import type { SnapshotCommands } from './snapshot-commands.ts';
 import type { PipelineChunk } from '../pipeline.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Sink } from '../context.ts';
-import { needsBarrier } from './participation.ts';
 
 /** Thrown when a snapshot is lost before it has been read completely. */
 export class TornSnapshot extends Error {
@@ -23,13 +22,15 @@ export class TornSnapshot extends Error {
 /** The maximum number of attempts of a backup or export that must start over whenever it loses a snapshot. */
 const TRIES = 3;
 
-/** @throws RefusedError unless the file may be begun again after this error. */
-export function checkRestart(error: unknown, sink: Sink, tries: number): void {
+/** @throws RefusedError unless the file may be begun again. */
+export function checkRestart(sink: Sink, tries: number): void {
   // A pipe cannot be truncated, so a retry would append a second dump to the partial first one.
   if (sink.truncate !== undefined && tries < TRIES) return;
-  if (needsBarrier(error)) throw error;
-  throw new RefusedError('TRYAGAIN', 'a partition changed its owner while it was read: try again');
+  throw changedOwner();
 }
+
+export const changedOwner = (): RefusedError =>
+  new RefusedError('TRYAGAIN', 'a partition changed its owner while it was read: try again');
 
 interface Source {
   readonly commands: Pick<SnapshotCommands, 'read'>;

@@ -1,5 +1,6 @@
 /**
- * Reads the whole cluster from snapshots of its slaves.
+ * Reads each partition from a snapshot of its own instant. That suits a cluster of one partition, and a ring that
+ * cannot be cut, since it has lost or damaged partitions. Any other ring is read by `joint-snapshots.ts`.
  *
  *     who owns what ─► a snapshot at each owner ─► its partitions, page by page ─► whole
  *           ▲                                          │ GONE: another slave owns it now, or the snapshot has ended
@@ -9,13 +10,13 @@
  * was lost midway (the slave answered GONE) and it must be read again.
  *
  * A transaction may have keys in any slots and databases of its partition. So all of a partition comes from one
- * snapshot. A ring with transactions over several partitions needs `joint-snapshots.ts` instead.
+ * snapshot.
  */
 import { RefusedError } from '../../client/errors.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
 import type { Context } from '../context.ts';
 import type { RecordBatch } from '../pipeline.ts';
-import type { LostPartitions } from './lost-partitions.ts';
+import { liveOwnersOf, type LostPartitions } from './lost-partitions.ts';
 import { Backoff } from './backoff.ts';
 import { pagesOf, TornSnapshot } from './snapshot-pages.ts';
 import type { SnapshotCommands } from './snapshot-commands.ts';
@@ -28,7 +29,7 @@ const SHARE_MAX = 1 / 8;
 const AGE_MS_MAX = 600_000;
 
 /** The maximum number of attempts per partition. After that the backup fails, since it might never end. */
-const TRIES = 5;
+export const TRIES = 5;
 
 /** The parameters and shared state of one backup or export. */
 export interface SnapshotPlan {
@@ -62,10 +63,9 @@ export class ClusterSnapshots {
     this.#left = new Map(Array.from({ length: plan.partitions }, (_, index) => [index, 0]));
   }
 
-  async *records(): AsyncGenerator<RecordBatch> {
-    const { cluster, call } = this.#context;
+  async *records(): AsyncGenerator<RecordBatch, void> {
     for (;;) {
-      const { owners } = await cluster.ring(call);
+      const owners = await liveOwnersOf(this.#context);
       const ownerless = [...this.#left.keys()].filter((index) => (owners[index] ?? -1) < 0);
       for (const index of await this.#plan.lost.among(ownerless)) this.#left.delete(index);
       for (const group of groupsOf(owners, this.#left)) yield* this.#group(group);

@@ -7,28 +7,17 @@ import { type Reply, Simple } from '../../../src/common/reply.ts';
 import { partitionOf, slotOf } from '../../../src/common/slot.ts';
 import { dumpOf } from '../../../src/redis/frontend/scripting/library-dump.ts';
 import { mapCluster, ringPicture, status, stringWorld } from '../string-world.ts';
-import { RefusedError } from '../../../src/client/errors.ts';
-import { NEEDS_BARRIER } from '../../../src/common/message/snapshot.ts';
 
 export const PARTITIONS = 4;
 export const WAIT = new Simple('WAIT');
 export const GONE = new Simple('GONE');
-
-const SUCCESSES: Readonly<Record<string, string>> = {
-  FILL: 'FILLED',
-  HOLD: 'HELD',
-  TAKE: 'TAKEN',
-  QUIESCE: 'QUIET',
-  CAPTURE: 'TAKEN',
-  RELEASE: 'RELEASED',
-};
 
 interface Held {
   readonly name: string;
   readonly value: Buffer;
 }
 
-/** Slaves that give out one record at a time. A snapshot shows what there was when it was opened. */
+/** Slaves that give out one record at a time. A snapshot shows what there was when it was opened, or at its cut. */
 export class Slaves {
   readonly data = new Map<string, Buffer>();
   readonly said: string[] = [];
@@ -38,13 +27,13 @@ export class Slaves {
   readonly instead = new Map<number, Reply>();
   /** The first time that this key's successor is wanted, the snapshot has ended. */
   goneOnceAfter: string | undefined;
-  /** Instead of HELD and TAKEN, by the word and how often it came. */
-  readonly refusals = new Map<string, string>();
+  /** A reply or an error instead of that to CUT or TAKE, by the word and how often it came. */
+  readonly refusals = new Map<string, Reply | Error>();
+  /** The owner of each partition. */
+  owners = [0, 1, 0, 1];
   lost: Status['lost'];
   /** The partitions whose last replica is damaged. */
   readonly damaged = new Set<number>();
-  /** Whether a cross-partition transaction has committed. */
-  hasParticipated = false;
   onOpen = (): void => undefined;
   readonly #snapshots = new Map<string, readonly Held[]>();
   readonly #counts = new Map<string, number>();
@@ -53,22 +42,24 @@ export class Slaves {
     status: () => Promise.resolve(this.lost === undefined ? status : { ...status, lost: this.lost }),
     ring: () => {
       const isLost = (index: number): boolean => this.lost?.some((one) => one.partition === index) === true;
-      const owners = [0, 1, 0, 1].map((owner, index) => (isLost(index) ? -1 : owner));
-      return Promise.resolve({ ...ringPicture, partitions: PARTITIONS, owners });
+      const owners = this.owners.map((owner, index) => (isLost(index) ? -1 : owner));
+      return Promise.resolve({ ...ringPicture, partitions: owners.length, owners });
     },
-    command: (args) => Promise.resolve(this.#answer(args)),
+    command: (args) => Promise.resolve(args).then(() => this.#answer(args)),
   });
 
   put(name: string, value: string | Buffer): void {
     this.data.set(name, Buffer.from(value));
   }
 
-  #answer([first, , arg, index, name = '', from, after]: Args): Reply {
+  #answer([first, second, arg, index, name = '', ...rest]: Args): Reply {
+    const [from, after] = rest;
     if (first === 'ACL') return this.users;
     if (first === 'FUNCTION') return dumpOf(this.functions);
+    if (second === 'CUT') return this.#cut();
     this.said.push(`${String(arg)} ${String(index)}`);
     if (arg === 'OPEN') return this.#open();
-    if (String(arg) in SUCCESSES) return this.#say(String(arg), String(name));
+    if (arg === 'TAKE') return this.#refusalOf(arg) ?? this.#take(rest.map(Number));
     if (arg !== 'READ') return this.#other(String(arg), Number(index));
     this.#reads += 1;
     const instead = this.instead.get(this.#reads);
@@ -81,7 +72,6 @@ export class Slaves {
   }
 
   #other(arg: string, index: number): Reply {
-    if (arg === 'PARTICIPATED') return Number(this.hasParticipated);
     return new Simple(arg === 'SALVAGE' && this.damaged.has(index) ? 'SALVAGED' : 'OK');
   }
 
@@ -90,11 +80,9 @@ export class Slaves {
     name: string,
     { from, after }: { from: number; after: Args[number] | undefined },
   ): Reply {
-    if (this.hasParticipated && !/RELEASE|TAKE|SALVAGE/.test(this.said.join()))
-      throw new RefusedError('ERR', NEEDS_BARRIER);
     const isNext = ({ name: one }: Held): boolean =>
       after === undefined ? slotOf(one) >= from : compare(one, Buffer.from(after).toString('latin1')) > 0;
-    const isHere = ({ name: one }: Held): boolean => partitionOf(slotOf(one), PARTITIONS) === index;
+    const isHere = ({ name: one }: Held): boolean => partitionOf(slotOf(one), this.owners.length) === index;
     const all = (this.#snapshots.get(name) ?? []).filter((one) => isHere(one) && isNext(one));
     const [next, second] = all;
     if (next === undefined) return [undefined, []];
@@ -102,13 +90,24 @@ export class Slaves {
     return [second === undefined ? undefined : bytes, [bytes, next.value, 0]];
   }
 
-  #say(arg: string, name: string): Reply {
-    const count = (this.#counts.get(arg) ?? 0) + 1;
-    this.#counts.set(arg, count);
-    const refusal = this.refusals.get(`${arg} ${count}`);
-    if (refusal !== undefined) return new Simple(refusal);
-    if (SUCCESSES[arg] === 'TAKEN') this.#show(name);
-    return new Simple(SUCCESSES[arg] ?? '');
+  #refusalOf(word: string): Reply {
+    const count = (this.#counts.get(word) ?? 0) + 1;
+    this.#counts.set(word, count);
+    const refusal = this.refusals.get(`${word} ${count}`);
+    if (refusal instanceof Error) throw refusal;
+    return refusal;
+  }
+
+  /** Each partition is cut at its number plus 100. */
+  #cut(): Reply {
+    this.said.push('CUT');
+    for (const name of this.#snapshots.keys()) this.#show(name);
+    return this.#refusalOf('CUT') ?? this.owners.map((_, index) => [1, 100 + index]);
+  }
+
+  #take(positions: readonly number[]): Reply {
+    const isRight = positions.every((number, at) => at % 2 === 0 || number === 100 + positions[at - 1]);
+    return isRight && positions.length > 0 ? new Simple('TAKEN') : GONE;
   }
 
   #open(): Reply {

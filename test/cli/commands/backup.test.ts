@@ -8,6 +8,8 @@ import { partitionOf, slotOf } from '../../../src/common/slot.ts';
 import { stringWorld, told } from '../string-world.ts';
 import { PARTITIONS, WAIT, GONE, Slaves, worldOf } from './backup-world.ts';
 
+const NOT_ONE_INSTANT = 'the backup is not of one instant, and may have only a part of a transaction';
+
 /** The keys of a dump, and the beginnings of their values. @throws unless it is whole. */
 function read(dump: Buffer | undefined): readonly (readonly [string, string])[] {
   const reader = new DumpReader({ bytesMax: 128 << 20 });
@@ -65,71 +67,72 @@ describe('backup', () => {
     slaves.instead.set(1, WAIT).set(2, WAIT);
     const { world } = worldOf(slaves);
     expect((await told(world, 'backup', 'f')).err.at(-1)).to.match(/^40 keys in \d+ bytes$/);
-    expect(slaves.said.filter((line) => /OPEN|CLOSE/.test(line))).to.deep.equal([
+    expect(slaves.said.filter((line) => /OPEN|CLOSE/.test(line))).to.have.members([
       'OPEN 0',
-      'CLOSE 0',
       'OPEN 1',
+      'CLOSE 0',
       'CLOSE 1',
-      'OPEN 2',
-      'CLOSE 2',
-      'OPEN 3',
-      'CLOSE 3',
     ]);
   });
 
-  for (const path of ['f', 'pipe']) {
-    it(`has each key once, and a partition from one snapshot, however often snapshots end: ${path}`, async () => {
-      for (const count of [3, 9, 20, 21, 33, 41, 50]) slaves.instead.set(count, GONE);
-      const { world, files, opened } = worldOf(slaves);
-      let changes = 0;
-      slaves.onOpen = () => {
-        changes += 1;
-        for (const name of slaves.data.keys()) slaves.put(name, `${changes}`);
-      };
-      const { status, out } = await told(world, 'backup', path, '--json');
-      const dump = files.get(`${path} private`);
-      expect([status, opened]).to.deep.equal([0, [path]]);
-      expect(JSON.parse(out)).to.include({ keys: 40, bytes: dump?.length });
-      const found = read(dump);
-      expect(found.map(([name]) => name)).to.have.members([...slaves.data.keys()]);
-      const states = found.map(([name, value]) => `${partitionOf(slotOf(name), PARTITIONS)} ${value}`);
-      expect(new Set(states).size, states.join()).to.equal(PARTITIONS);
-      expect(changes).to.be.greaterThan(2 * PARTITIONS);
-    });
-  }
+  for (const [kind, owners] of Object.entries({ 'a ring': [0, 1, 0, 1], 'one partition': [0] }))
+    describe(`of ${kind} whose snapshots end`, () => {
+      beforeEach(() => {
+        slaves.owners = owners;
+      });
 
-  describe('of a partition that is too large to be held, and is torn', () => {
-    beforeEach(() => {
-      slaves.data.clear();
-      slaves.put('{large}a', Buffer.alloc(65 << 20));
-      slaves.put('{large}b', '=old');
-      slaves.goneOnceAfter = '{large}a';
-    });
+      for (const path of ['f', 'pipe'])
+        it(`has each key once, and all from one instant: ${path}`, async () => {
+          for (const count of [3, 9, 20, 50]) slaves.instead.set(count, GONE);
+          const { world, files, opened } = worldOf(slaves);
+          let changes = 0;
+          slaves.onOpen = () => {
+            changes += 1;
+            for (const name of slaves.data.keys()) slaves.put(name, `${changes}`);
+          };
+          const { status, out } = await told(world, 'backup', path, '--json');
+          const dump = files.get(`${path} private`);
+          expect([status, opened]).to.deep.equal([0, [path]]);
+          expect(JSON.parse(out)).to.include({ keys: 40, bytes: dump?.length });
+          expect(read(dump)).to.have.deep.members(
+            [...slaves.data.keys()].map((name) => [name, `${changes}`]),
+          );
+          expect(changes).to.be.at.least(5);
+        });
 
-    it('takes it back from a file', async () => {
-      const { world, files } = worldOf(slaves);
-      expect((await told(world, 'backup', 'f')).status).to.equal(0);
-      expect(read(files.get('f private')).map(([name]) => name)).to.deep.equal(['{large}a', '{large}b']);
-    });
+      function tearAfterMuch(): void {
+        slaves.data.clear();
+        slaves.put('{large}a', Buffer.alloc(65 << 20));
+        slaves.put('{large}b', '=old');
+        slaves.goneOnceAfter = '{large}a';
+      }
 
-    for (const more of [[], ['--exact']]) {
-      it(`fails, and leaves no dump in a pipe ${more.join()}`, async () => {
+      it('takes back from a file what was too large to be held', async () => {
+        tearAfterMuch();
+        const { world, files } = worldOf(slaves);
+        expect((await told(world, 'backup', 'f')).status).to.equal(0);
+        expect(read(files.get('f private')).map(([name]) => name)).to.deep.equal(['{large}a', '{large}b']);
+      });
+
+      it('fails if that went into a pipe, and leaves no dump there', async () => {
+        tearAfterMuch();
         const { world, piped, opened } = worldOf(slaves);
-        const { status, err } = await told(world, 'backup', 'pipe', ...more);
+        const { status, err } = await told(world, 'backup', 'pipe');
         expect([status, opened]).to.deep.equal([1, ['pipe']]);
         expect(err.at(-1)).to.match(/^TRYAGAIN a partition changed its owner while it was read.*try again/);
         expect(() => read(Buffer.concat(piped))).to.throw('is cut off');
       });
-    }
-  });
 
-  it('gives up on a partition that is torn again and again', async () => {
-    for (let count = 2; count < 100; count += 2) slaves.instead.set(count, GONE);
-    const { world, files } = worldOf(slaves);
-    const { status, err } = await told(world, 'backup', 'f');
-    expect([status, files.size]).to.deep.equal([1, 0]);
-    expect(err.at(-1)).to.match(/^TRYAGAIN partition 0 changed its owner .* 5 times/);
-  });
+      it('gives up after five tries', async () => {
+        for (let count = 2; count < 100; count += 2) slaves.instead.set(count, GONE);
+        const { world, files } = worldOf(slaves);
+        const { status, err } = await told(world, 'backup', 'f');
+        expect([status, files.size, slaves.said.filter((line) => line === 'OPEN 0').length]).to.deep.equal([
+          1, 0, 5,
+        ]);
+        expect(err.at(-1)).to.match(/^TRYAGAIN .*partition.* changed its owner/);
+      });
+    });
 
   it('keeps its snapshot open while a slow pipe takes what was held', async () => {
     slaves.put('{large}a', Buffer.alloc(65 << 20));
@@ -187,40 +190,6 @@ describe('backup', () => {
     expect(refusing.files.get('f private')?.toString('latin1')).not.to.contain('piazza-users');
   });
 
-  describe('--exact', () => {
-    const argsOf = (...args: readonly string[]): readonly string[] =>
-      slaves.said.filter((line) => args.some((arg) => line.startsWith(arg)));
-
-    it('takes no snapshot before all slaves hold their writes, and reads them by turns', async () => {
-      const { world, files } = worldOf(slaves);
-      expect((await told(world, 'backup', 'f', '--exact')).status).to.equal(0);
-      expect(argsOf('OPEN', 'FILL', 'HOLD', 'TAKE', 'CLOSE')).to.deep.equal(
-        ['OPEN', 'FILL', 'HOLD', 'TAKE', 'CLOSE'].flatMap((arg) => [`${arg} 0`, `${arg} 1`]),
-      );
-      expect(argsOf('READ').slice(0, 4)).to.deep.equal(['READ 0', 'READ 1', 'READ 0', 'READ 1']);
-      expect(keysIn(files.get('f private'), /k\d\d\d\x04=old/g)).to.deep.equal(all('old'));
-    });
-
-    it('tries three times, and then says which slave could not do it', async () => {
-      const why = 's2 could not pause its writes within 200 ms';
-      for (const count of [2, 4, 6]) slaves.refusals.set(`HOLD ${count}`, `NO ${why}`);
-      const { world, files } = worldOf(slaves);
-      const { status: exit, err } = await told(world, 'backup', 'f', '--exact');
-      expect([exit, ...err, files.size]).to.deep.equal([1, `TRYAGAIN ${why}`, 0]);
-      expect([argsOf('TAKE').length, argsOf('CLOSE').length]).to.deep.equal([0, 6]);
-    });
-
-    it('begins anew if a slave was not held until the end, or its snapshot is gone', async () => {
-      slaves.refusals.set('TAKE 2', 'NO s2 resumed writes before all other slaves had paused');
-      slaves.refusals.set('HOLD 3', 'GONE').set('FILL 5', 'GONE');
-      slaves.instead.set(9, GONE);
-      const { world, files, opened } = worldOf(slaves);
-      expect((await told(world, 'backup', 'f', '--exact')).status).to.equal(0);
-      expect(opened).to.deep.equal(['f', 'f']);
-      expect(keysIn(files.get('f private'), /k\d\d\d\x04=old/g)).to.deep.equal(all('old'));
-    });
-  });
-
   it('writes the rest without what is lost, names that, and fails', async () => {
     slaves.lost = [{ partition: 2, slaves: ['s3', 's4'] }];
     const whole = worldOf(slaves);
@@ -239,7 +208,7 @@ describe('backup', () => {
       } = await told(world, 'backup', 'f', '--without-lost', '--json', ...more);
       expect([exit, err]).to.deep.equal([
         1,
-        ['the backup lacks 1 lost partition, until these return: s3, s4'],
+        ['the backup lacks 1 lost partition, until these return: s3, s4', NOT_ONE_INSTANT],
       ]);
       expect(JSON.parse(out)).to.deep.include({ missing: { partitions: 1, slaves: ['s3', 's4'] } });
       const there = [...slaves.data.keys()].filter((name) => partitionOf(slotOf(name), PARTITIONS) !== 2);
@@ -255,11 +224,12 @@ describe('backup', () => {
     expect([exit, files.size, err.join()]).to.deep.equal([
       1,
       1,
-      'the backup may lack keys: it has only what is intact of 1 partition on a damaged disk',
+      `the backup may lack keys: it has only what is intact of 1 partition on a damaged disk,${NOT_ONE_INSTANT}`,
     ]);
     expect(JSON.parse(out)).to.deep.include({ salvaged: { partitions: 1 } });
     expect(slaves.said.join(), 'it is not recorded as a backup').not.to.include('DONE');
     slaves.damaged.clear();
+    slaves.owners = [0];
     expect((await told(worldOf(slaves).world, 'backup', 'f', '--salvage')).status).to.equal(0);
   });
 
@@ -281,7 +251,7 @@ describe('backup', () => {
       'f',
       '--without-lost',
     );
-    expect([exit, err.at(-1), opened.length, files.size]).to.deep.equal([
+    expect([exit, err.at(-2), opened.length, files.size]).to.deep.equal([
       1,
       'the backup lacks 1 lost partition, until these return: s3',
       2,

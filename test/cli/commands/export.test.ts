@@ -29,8 +29,9 @@ async function linesOf(parts: readonly ReturnType<typeof partOf>[]): Promise<rea
 }
 
 describe('export, from snapshots', () => {
-  it('has each key once, also in a pipe, if a snapshot ends meanwhile', async () => {
+  it('has each key once, also in a pipe, if the snapshot of the only partition ends meanwhile', async () => {
     const slaves = new Slaves();
+    slaves.owners = [0];
     const names = ['{a}1', '{a}2', '{a}3', '{a}4'];
     for (const name of names) slaves.put(name, 'v');
     slaves.goneOnceAfter = '{a}2';
@@ -43,6 +44,15 @@ describe('export, from snapshots', () => {
       { export: 'end', lines: 4 },
     ]);
     expect(slaves.goneOnceAfter).to.equal(undefined);
+  });
+
+  it("fails in a pipe, without its last line, if a ring's snapshot ends meanwhile", async () => {
+    const slaves = new Slaves();
+    for (const name of ['{a}1', '{a}2']) slaves.put(name, 'v');
+    slaves.goneOnceAfter = '{a}1';
+    const { world, piped } = worldOf(slaves);
+    expect(await told(world, 'export', 'pipe')).to.include({ status: 1 });
+    expect(piped.join()).to.include('{a}1').and.not.include('"end"');
   });
 
   it('goes on by scan if a slave refuses a page, and ends with status 4', async () => {

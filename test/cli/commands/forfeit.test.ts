@@ -19,7 +19,7 @@ describe('forfeit', () => {
       '  partition 17: every key in slots 1088 to 1151; s2, s4 could bring it back',
       '  partition 18: not lost, so it cannot be forfeited',
       '  partition 900: does not exist; the last one is 255',
-      '  255 other partitions have not reported: it is unknown which transactions would be torn there',
+      '  transactions that have used them keep their writes in other partitions',
       'to do it, run: piazza-client forfeit 17 18 900 --yes-lose-data',
     ]);
   });

@@ -3,12 +3,6 @@ import { expect } from 'chai';
 import { traceText } from '../../../src/cli/format/trace-text.ts';
 
 describe('a trace', () => {
-  it('names the host of a transaction, which has no epoch', () => {
-    expect(traceText([{ by: 'transaction', partition: 7, tookMs: 1, marks: [] }])).to.match(
-      /^transaction, host partition 7 +├/,
-    );
-  });
-
   it('is drawn with each span in the middle of the one around it, and marks from where their span begins', () => {
     const marks = [
       { what: 'on its disk', ms: 2 },

@@ -12,6 +12,8 @@ import { encodeSpans } from '../../../src/common/message/trace.ts';
 import { key } from '../../../src/common/ids.ts';
 import { HERE } from '../../../src/redis/frontend/tracking/tracking.ts';
 import { Failure, OK } from '../../../src/common/reply.ts';
+import { viewOf as viewOfWire } from '../../../src/common/view.ts';
+import { ringViewOf } from '../../support/costs/counted-ring.ts';
 import { DispatcherClient } from '../../support/fakes/dispatcher-client.ts';
 import { dispatcherOptionsOf } from '../../support/fakes/dispatcher-options.ts';
 import { viewOf } from '../../support/fakes/gateway-world.ts';
@@ -38,7 +40,7 @@ describe('commands at the gateway', () => {
   let client: DispatcherClient;
 
   const answer = (request: number, text: string): void =>
-    gateway.answer({ request, raw: Buffer.from(text), reply: undefined });
+    gateway.answer({ request, client: client.connection.id, raw: Buffer.from(text), reply: undefined });
 
   const source: GatewayHost['changes'] = {
     get isListening() {
@@ -53,8 +55,6 @@ describe('commands at the gateway', () => {
       return catchingUp === undefined;
     },
     stopListening: () => void (isListening = false),
-    subscribe: () => undefined,
-    unsubscribe: () => undefined,
   };
 
   function start(partitions: number): void {
@@ -96,9 +96,17 @@ describe('commands at the gateway', () => {
       expect(client.say(`PIAZZA WHERE ${args}`)[0]).to.match(/^-LIMIT .* 1 MiB/);
   });
 
+  it('name no cluster to an archiver before slaves have registered, since the id may be provisional', () => {
+    const view = viewOfWire('c'.repeat(32), ringViewOf(['a', 'b'], PARTITIONS));
+    gateway.view = { ...view, configurations: view.configurations.map((one) => ({ ...one, epoch: 0 })) };
+    expect(client.say('PIAZZA ARCHIVE VIEW')[0]).to.match(/^-CLUSTERDOWN/);
+    gateway.view = view;
+    expect(client.say('PIAZZA ARCHIVE VIEW').join()).to.include(view.clusterId);
+  });
+
   it('get a long reply in parts from the slave that promises it', () => {
     client.say('HELLO 3');
-    expect(client.say('HGETALL a', 'GET b')).to.deep.equal([]);
+    expect(client.say('HGETALL a', 'GET {a}b')).to.deep.equal([]);
     answer(1, '$1\r\nb\r\n');
     answer(0, '+PARTS s1 name-1\r\n');
     const asked = (): string | undefined => {
@@ -124,14 +132,21 @@ describe('commands at the gateway', () => {
     expect(client.heard()).to.deep.equal(['-CLUSTERDOWN gone', '+PONG']);
   });
 
+  it('do not run in another database, if SELECT has come before the first view', () => {
+    expect(client.say('SELECT 2', 'SET a 1').join()).to.match(/^-CLUSTERDOWN [^,]*$/);
+    expect(fed).to.deep.equal([]);
+  });
+
   it('ask for RESP3 before the first view has arrived', () => {
-    client.say('HELLO 3', 'HGETALL a', 'ZSCORE z m');
+    client.say('HELLO 3', 'HGETALL a', 'ZSCORE {a}z m');
     const asks = fed.flat().map((sent) => sent.kind === 'single' && sent.bytes.includes('THREE'));
     expect(asks).to.deep.equal([true, true]);
   });
 
   it('are for the owner if their client blocks, though they only read', () => {
     client.say('XREAD STREAMS s 0', 'XREAD BLOCK 0 STREAMS s $');
+    answer(0, '*-1\r\n');
+    client.heard();
     answer(1, '*0\r\n');
     const marks = fed.flat().map((command) => command.kind === 'single' && command.isForOwner === true);
     expect(marks).to.deep.equal([false, true, true]);
@@ -157,14 +172,16 @@ describe('commands at the gateway', () => {
     });
 
     it('go to slaves with its number', () => {
+      start(1);
+      gateway.view = viewOf(['s1']);
       expect(
         client.say('SELECT 1', 'GET a', 'DBSIZE', 'SELECT 0', 'GET a', 'PIAZZA IN 2 GET a', 'GET b'),
       ).to.deep.equal(['+OK']);
-      answer(1, ':0\r\n');
+      answer(1, '*0\r\n');
       client.heard();
       expect(sent().map((text) => text.replaceAll('\r\n', ' '))).to.deep.equal([
         'PIAZZA IN 1 GET a',
-        'PIAZZA IN 1 DBSIZE',
+        'PIAZZA DATABASES 0',
         'GET a',
         'PIAZZA IN 2 GET a',
         'GET b',
@@ -316,37 +333,33 @@ describe('commands at the gateway', () => {
     expect(client.heard()).to.deep.equal([`-${text}`, `-${withCause(text)}`]);
   });
 
-  it('are reported if FLUSHDB deletes only some keys', () => {
+  it('are reported if the outcome of a FLUSHDB is unknown', () => {
+    start(1);
     client.say('FLUSHDB');
-    for (const [request, key] of ['a', 'b'].entries())
-      answer(request, `*3\r\n$-1\r\n:0\r\n*1\r\n$1\r\n${key}\r\n`);
-    answer(2, ':1\r\n');
-    answer(3, '-NOSPACE full\r\n');
-    expect(client.heard()[0]).to.match(/^-UNCERTAIN partial /);
-    expect(doubts).to.deep.equal([{ cause: 'partial', partition: undefined, epoch: undefined }]);
+    answer(0, `-${uncertain('answer-lost').text}\r\n`);
+    expect(client.heard()[0]).to.match(/^-UNCERTAIN /);
+    expect(doubts[0]).to.include({ cause: 'answer-lost' });
   });
 
   it('wait behind FLUSHDB until it is done', () => {
+    start(1);
     expect(client.say('SET a 1', 'FLUSHDB', 'GET a')).to.deep.equal([]);
-    expect(
-      fed.map(({ length }) => length),
-      'the write, then the keys of each partition',
-    ).to.deep.equal([1, PARTITIONS]);
+    expect(fed.flat(), 'the write and the flush').to.have.length(2);
     answer(0, '+OK\r\n');
-    for (const request of [1, 2]) answer(request, '*3\r\n$-1\r\n:0\r\n*0\r\n');
-    expect(client.heard(), 'the search indexes are still there').to.deep.equal(['+OK']);
-    answer(3, '+OK\r\n');
-    expect(client.heard()).to.deep.equal(['+OK']);
-    expect(fed.at(-1), 'the read').to.have.length(1);
+    answer(1, ':1\r\n');
+    expect(client.heard()).to.deep.equal(['+OK', '+OK']);
+    expect(fed.flat(), 'and the read').to.have.length(3);
   });
 
   for (const command of ['DBSIZE', 'KEYS *', 'SCAN 0', 'RANDOMKEY']) {
     it(`do not overtake ${command}`, () => {
+      start(1);
       client.say(command, 'DEL a');
       expect(fed.flat().filter((routed) => 'write' in routed && routed.write)).to.deep.equal([]);
     });
 
     it(`go on behind ${command}, also if it fails`, () => {
+      start(1);
       failure = new Failure('CLUSTERDOWN nobody is there');
       const heard = [...client.say(command, 'PING'), ...client.heard()];
       expect(heard).to.deep.equal(['-CLUSTERDOWN nobody is there', '+PONG']);
@@ -354,6 +367,7 @@ describe('commands at the gateway', () => {
   }
 
   it('go on behind FLUSHALL also if it fails at once', () => {
+    start(1);
     failure = new Failure('CLUSTERDOWN nobody is there');
     const refused = '-CLUSTERDOWN nobody is there';
     expect(client.say('FLUSHALL', 'GET a', 'PING')).to.deep.equal([refused, refused, '+PONG']);

@@ -13,6 +13,7 @@ import { HandClock } from '../../support/fakes/hand-clock.ts';
 
 const ONLY = partition(0);
 const SINCE = 1_000;
+const LOST = fault('CLUSTERDOWN', lostPartitionCause(ONLY));
 
 const shown = (reply: Reply): string =>
   reply === NO_LIST ? 'nil' : reply instanceof Failure ? reply.text.split(' ')[0] : String(reply);
@@ -152,8 +153,24 @@ describe("a gateway's wait", () => {
     scene.answer(fault('CLUSTERDOWN'));
     expect(scene.outcomes).to.deep.equal([]);
     scene.clock.advance(100);
-    scene.answer(fault('CLUSTERDOWN', lostPartitionCause(0)));
-    expect(scene.outcomes).to.deep.equal(['CLUSTERDOWN']);
+    scene.answer(LOST);
+    expect(scene.outcomes).to.deep.equal(['UNCERTAIN']);
+  });
+
+  it('is uncertain if it is withdrawn and its partition is lost, because the owner may have served it', () => {
+    const scene = new Scene();
+    scene.block()();
+    expect([scene.answer(LOST), scene.outcomes]).to.deep.equal(['DELIVERED 0', ['UNCERTAIN']]);
+  });
+
+  it('is refused at a lost partition only if its BLOCK is refused', () => {
+    const scene = new Scene();
+    const [refused, waiting] = [scene.begin(), scene.begin()];
+    scene.waits.doubt([ONLY]);
+    scene.answer(LOST);
+    refused.first.answerRaw(encodeReply(LOST, 2));
+    waiting.first.answer(SINCE);
+    expect(scene.outcomes).to.deep.equal(['CLUSTERDOWN', 'UNCERTAIN']);
   });
 
   it('is acknowledged only when all deliveries before it have come', () => {

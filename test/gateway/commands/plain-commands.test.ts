@@ -78,17 +78,16 @@ describe("the fast path of a ring's gateway", () => {
     );
   });
 
-  for (const before of ['MULTI', 'MSET a 1 b 2', 'SUBSCRIBE c', 'CLIENT PAUSE 100'])
+  for (const before of ['MULTI', 'SUBSCRIBE c', 'CLIENT PAUSE 100'])
     it(`takes nothing behind ${before}`, () => {
       const { client, take } = scene();
       client.say(before);
       expect(take(bytesOf('GET a'))).to.equal(0);
     });
 
-  it('takes nothing from a client with fewer rights, or whose pipelines are ordered', () => {
+  it('takes nothing from a client with fewer rights', () => {
     const { user } = scene().client.connection;
     for (const session of [{ user: undefined }, { user: { ...user, mayDoAll: false } }, { isForReads: true }])
       expect(scene({}, session).take(bytesOf('SET a 1'))).to.equal(0);
-    expect(scene({ pipelineOrder: 'connection' }).take(bytesOf('SET a 1'))).to.equal(0);
   });
 });

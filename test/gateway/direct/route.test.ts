@@ -30,6 +30,7 @@ describe('the way of commands', () => {
       const take = (): void => void direct.push(connection.defer());
       return { command: take, transaction: take, takeInPlace: () => false };
     },
+    look: (_, hear) => void turnEnds.push(() => hear(isOwner ? [[0, 7]] : undefined)),
     readsFor: () => ({ lastCommand: '', answer: () => 0 }),
     listen: () => undefined,
     atTurnEnd: (then) => void turnEnds.push(then),
@@ -41,8 +42,6 @@ describe('the way of commands', () => {
       listen: () => true,
       catchUp: () => true,
       stopListening: () => undefined,
-      subscribe: () => undefined,
-      unsubscribe: () => undefined,
     },
     feed: (input) => void (input.kind === 'commands' && forwarded.push(...input.commands)),
     admin: (connection) => connection.reply(OK),
@@ -85,6 +84,22 @@ describe('the way of commands', () => {
     expect([direct.length, kinds()]).to.deep.equal([1, ['numbered']]);
     expect(answer('+OK')).to.deep.equal(['+OK']);
     expect(direct).to.have.length(2);
+  });
+
+  it('leads a read of all keys to the slave, and over a link if that declines', () => {
+    client.say('DBSIZE');
+    expect([endTurn(), kinds()]).to.deep.equal([[':7'], []]);
+    isOwner = false;
+    client.say('DBSIZE');
+    expect([endTurn(), kinds()]).to.deep.equal([[], ['read']]);
+  });
+
+  it('keeps a read of all keys behind a forwarded write', () => {
+    isOwner = false;
+    client.say('SET k 1');
+    isOwner = true;
+    client.say('DBSIZE');
+    expect([endTurn(), kinds()]).to.deep.equal([[], ['numbered', 'read']]);
   });
 
   it('does not lead to the slave between a refusal and its forwarding', () => {

@@ -26,7 +26,7 @@ describe('a command in parts', () => {
 
   it('adds numbers up', () => {
     const world = quietWorld();
-    world.commands(1, wanted('DEL', k0, k1, k3));
+    world.commands(1, wanted('EXISTS', k0, k1, k3));
     world.replies('s1', ':1');
     world.replies('s2', ':0', ':1');
     expect(world.answers.get(10)).to.equal('2');
@@ -34,36 +34,11 @@ describe('a command in parts', () => {
 
   it("keeps its place among its own client's commands", () => {
     const world = quietWorld();
-    world.commands(1, set(11, 0), wanted('DEL', k0, k1), get(12, 0));
-    expect(world.sentTo('s1')).to.deep.equal(['set11', `DEL ${k0}`, 'get12']);
+    world.commands(1, set(11, 0), wanted('EXISTS', k0, k1), get(12, 0));
+    expect(world.sentTo('s1')).to.deep.equal(['set11', `EXISTS ${k0}`, 'get12']);
   });
 
-  it('fails with the error of a part if nothing else was done', () => {
-    const world = quietWorld();
-    world.commands(1, wanted('DEL', k0, k1));
-    world.replies('s1', ':0');
-    world.replies('s2', '-NOSPACE no room');
-    expect(world.answers.get(10)).to.equal('-NOSPACE no room');
-  });
-
-  it('is UNCERTAIN if a part failed and another was done', () => {
-    const world = quietWorld();
-    world.commands(1, wanted('UNLINK', k0, k1));
-    world.replies('s1', ':1');
-    world.replies('s2', '-NOSPACE no room');
-    expect(world.answers.get(10)).to.match(/^-UNCERTAIN .* only some of its keys/);
-  });
-
-  it('is UNCERTAIN if a part may have been done, and names the cause of that', () => {
-    const world = quietWorld();
-    world.commands(1, wanted('DEL', k0, k1));
-    world.replies('s2', '-NOSPACE no room');
-    world.close('s1');
-    world.pass(3_100);
-    expect(world.answers.get(10)).to.match(/^-UNCERTAIN .* the connection to the slave broke/);
-  });
-
-  it('keeps a definite error for reads', () => {
+  it('fails with the error of a part', () => {
     const world = quietWorld();
     world.commands(1, wanted('EXISTS', k0, k1));
     world.replies('s1', ':1');
@@ -71,33 +46,33 @@ describe('a command in parts', () => {
     expect(world.answers.get(10)).to.equal('-NOSPACE why ever');
   });
 
-  it('takes no part of a write to heart when one of its partitions is lost', () => {
+  it('sends no part when one of its partitions is lost', () => {
     const world = quietWorld();
     world.view(viewOf(['s1', 's2', 's1', 's2']), 1);
-    world.commands(1, wanted('DEL', k0, k1));
+    world.commands(1, wanted('EXISTS', k0, k1));
     expect(world.answers.get(10)).to.match(/^-CLUSTERDOWN .*partition 1 is lost/);
     expect(world.sentTo('s1')).to.deep.equal([]);
   });
 
   it('sends a refused part again, and only that', () => {
     const world = quietWorld();
-    world.commands(1, wanted('DEL', k0, k1));
+    world.commands(1, wanted('EXISTS', k0, k1));
     world.replies('s1', ':1');
     world.replies('s2', '-TRYAGAIN moving');
     world.sentTo('s1');
     world.sentTo('s2');
     world.pass(10);
-    expect([world.sentTo('s1'), world.sentTo('s2')]).to.deep.equal([[], ['resume 1', 'again', `DEL ${k1}`]]);
-    world.replies('s2', '+OK', '+OK', ':1');
+    expect([world.sentTo('s1'), world.sentTo('s2')]).to.deep.equal([[], ['resume 1', `EXISTS ${k1}`]]);
+    world.replies('s2', '+OK', ':1');
     expect(world.answers.get(10)).to.equal('2');
   });
 
   it('does not trust a reply of another form', () => {
     const world = quietWorld();
-    world.commands(1, wanted('MGET', k0, k1), { ...wanted('DEL', k0, k1), request: 11 });
+    world.commands(1, wanted('MGET', k0, k1), { ...wanted('EXISTS', k0, k1), request: 11 });
     world.replies('s1', '*2\r\n$1\r\na\r\n$1\r\nb', '+what');
     world.replies('s2', '*1\r\n$1\r\nb', ':0');
     expect(world.answers.get(10)).to.match(/^-ERR a slave sent an invalid reply/);
-    expect(world.answers.get(11)).to.match(/^-UNCERTAIN/);
+    expect(world.answers.get(11)).to.match(/^-ERR a slave sent an invalid reply/);
   });
 });

@@ -29,6 +29,16 @@ describe('a part of a backup (PIAZZA SNAPSHOT)', () => {
     expect(world.answers.get(10)).to.equal('+WAIT');
   });
 
+  it('goes to the slave that has its snapshot after a handover, and to the owner if that slave is gone', () => {
+    const world = quietWorld();
+    world.open('s1 large');
+    world.commands(1, read('PIAZZA SNAPSHOT READ 2 name@s2 9000'));
+    world.replies('s1 large', '+GONE');
+    world.open('s2 large');
+    world.commands(1, read('PIAZZA SNAPSHOT READ 2 name@s2 9000'));
+    expect([world.sentTo('s1 large').length, world.sentTo('s2 large').length]).to.deep.equal([1, 1]);
+  });
+
   it('fails if its partition is lost, or its owner cannot be reached', () => {
     const world = quietWorld();
     world.commands(1, read('PIAZZA SNAPSHOT READ 2 name 9000'));

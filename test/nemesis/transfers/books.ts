@@ -1,5 +1,5 @@
 /**
- * What the accounts of `--transfers` must hold.
+ * What the accounts of the tellers must hold.
  *
  * Each teller makes its transfers in order, and counts them in a key of its own, in the same transaction. So the counters of
  * a snapshot determine every balance in it. A missing key counts as 0, which is also the total of all balances.

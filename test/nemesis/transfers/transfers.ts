@@ -1,6 +1,7 @@
 /**
- * The load of `--transfers`: tellers move amounts between untagged accounts, at all gateways. Meanwhile an auditor reads all
- * keys by `MGET`, from backups and from the archive. Each of these snapshots must agree with the books.
+ * The work of a ring: tellers move amounts between untagged accounts, at all gateways, beside ordered pipelines. Meanwhile an
+ * auditor reads all keys by `MGET`, from backups and from the archive. Each of these snapshots must agree with the books,
+ * and have a prefix of each pipeline.
  */
 import { join } from 'node:path';
 
@@ -12,6 +13,7 @@ import type { History } from '../history.ts';
 import { RespClient } from '../resp-client.ts';
 import { Books, COUNTERS, type Holdings, KEYS, type Transfer } from './books.ts';
 import { type Ask, MADE, METHODS } from './methods.ts';
+import { Pipelines } from './pipelines.ts';
 
 const REPLY_MS = 5_000;
 const THINK_MS = 250;
@@ -29,6 +31,7 @@ export class Transfers {
   readonly #cluster: Cluster;
   readonly #history: History;
   readonly #books: Books;
+  readonly #pipelines: Pipelines;
   readonly #archive: RunningArchive;
   readonly #auditor: Ask;
   readonly #clients: RespClient[] = [];
@@ -41,6 +44,7 @@ export class Transfers {
     this.#cluster = cluster;
     this.#history = history;
     this.#books = new Books(seed);
+    this.#pipelines = new Pipelines(cluster, history);
     this.#archive = new RunningArchive(cluster);
     this.#auditor = this.#connect();
     this.#workers = [
@@ -54,7 +58,7 @@ export class Transfers {
   /** To be called when the cluster is healthy again. */
   async finish(): Promise<void> {
     this.#endsAt = performance.now() + END_MS;
-    await Promise.all(this.#workers);
+    await Promise.all([...this.#workers, this.#pipelines.stop()]);
     await until('read in the end', () => this.#checkRead().then(() => true));
     for (const client of this.#clients) client.end();
     await this.#checkBackup();
@@ -64,6 +68,7 @@ export class Transfers {
       return [...this.#books.known].every(([counter, count]) => (holdings.get(counter) ?? 0) === count);
     });
     for (const time of await this.#archive.times(EARLIER_DUMPS)) await this.#checkDump(time);
+    this.#pipelines.conclude();
     this.#cluster.tell(`the end state, its backup and dump, and ${EARLIER_DUMPS} earlier dumps were checked`);
   }
 
@@ -141,14 +146,20 @@ export class Transfers {
 
   async #checkBackup(): Promise<void> {
     const { known } = this.#books;
+    const checkRows = this.#pipelines.checker(true);
     const file = join(this.#cluster.dir, 'backup.rdb');
     const servers = this.#cluster.addresses.map((address) => `--connect=${address}`);
     await toolOutput(process.execPath, [programFile('piazza-client'), 'backup', file, ...servers]);
-    this.#check('a backup', holdingsIn(dumpIn(file)), known);
+    const holdings = holdingsIn(dumpIn(file));
+    this.#check('a backup', holdings, known);
+    checkRows('a backup', holdings);
   }
 
   async #checkDump(time?: string): Promise<void> {
-    this.#check(`the dump of ${time ?? 'the latest state'}`, holdingsIn(await this.#archive.dump(time)));
+    const what = `the dump of ${time ?? 'the latest state'}`;
+    const holdings = holdingsIn(await this.#archive.dump(time));
+    this.#check(what, holdings);
+    this.#pipelines.checker(false)(what, holdings);
   }
 
   #check(what: string, snapshot: Holdings, known?: Holdings): void {

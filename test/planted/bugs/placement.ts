@@ -85,7 +85,7 @@ export const placement: readonly Bug[] = [
   },
   {
     name: 'fast-path-passes-a-transaction',
-    rule: 'Y15',
+    rule: 'Y1',
     leavesOut: 'A `GET` overtakes the `MSET` before it.',
     test: OF_PLAIN,
     edits: [{ file: PLAIN, find: 'if (!this.#gateway.isInOrder(client)) return false;', replace: '' }],

@@ -119,7 +119,7 @@ export const ringSearch: readonly Bug[] = [
     edits: [
       {
         file: `${SERVING}/catalog-commands.ts`,
-        find: 'written?.has(key(name)) === false && ',
+        find: 'written?.has(stored) === false && ',
         replace: 'written !== undefined && ',
       },
     ],
@@ -149,5 +149,19 @@ export const ringSearch: readonly Bug[] = [
         replace: 'return {};',
       },
     ],
+  },
+  {
+    name: 'search-ignores-rounds',
+    rule: 'Y9',
+    leavesOut: 'A search finds a renamed document twice, or not at all.',
+    test: SCENES,
+    edits: [{ file: `${SERVING}/share-commands.ts`, find: 'Number(!isTouched && ', replace: 'Number(' }],
+  },
+  {
+    name: 'search-without-a-pause',
+    rule: 'Y9',
+    leavesOut: 'A search never succeeds under a stream of rounds.',
+    test: SCENES,
+    edits: [{ file: `${GATEWAY}/covering.ts`, find: 'pauseMs === 0 ?', replace: 'pauseMs >= 0 ?' }],
   },
 ];

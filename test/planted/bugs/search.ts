@@ -7,6 +7,7 @@ const COMMANDS = 'test/slave/serving/search/search-host.test.ts';
 const CACHE = 'src/slave/search/cache';
 const SAVED = 'test/slave/search/cache/saved-indexes.test.ts';
 const GRAPHS = 'test/slave/search/cache/graph-keeper.test.ts';
+const VECTOR_SETS = 'test/slave/search/vector-sets.test.ts';
 const INDEXING = 'test/slave/serving/search/indexing.test.ts';
 
 export const search: readonly Bug[] = [
@@ -232,6 +233,45 @@ export const search: readonly Bug[] = [
         file: `${CACHE}/image-file.ts`,
         find: 'if (found[0] !== expected) throw',
         replace: 'if (found[0] !== expected && arrays.length < 2) throw',
+      },
+    ],
+  },
+  {
+    name: 'vector-set-index-misses-commits',
+    rule: 'Q26',
+    leavesOut: 'VSIM misses the members that were added after its index was built.',
+    test: VECTOR_SETS,
+    edits: [
+      {
+        file: 'src/slave/tables/tables.ts',
+        find: 'if (database === PAGES) table',
+        replace: 'if (database < 0) table',
+      },
+    ],
+  },
+  {
+    name: 'vector-set-index-misses-own-writes',
+    rule: 'Q26',
+    leavesOut: 'VSIM misses a member that its own transaction has added.',
+    test: VECTOR_SETS,
+    edits: [
+      {
+        file: 'src/slave/search/vector-sets.ts',
+        find: 'else if (!index.hasWork) more?.();',
+        replace: 'else void more;',
+      },
+    ],
+  },
+  {
+    name: 'hint-of-an-old-vector-counts',
+    rule: 'Q26',
+    leavesOut: 'VSIM returns a member twice, or one that has moved far away.',
+    test: VECTOR_SETS,
+    edits: [
+      {
+        file: 'src/redis/datatypes/vector-set/hinted.ts',
+        find: ' || checksum(value.subarray(0, end)) !== hint.checksum',
+        replace: '',
       },
     ],
   },

@@ -4,6 +4,8 @@ import { RESENDING } from '../worlds.ts';
 
 const [SOURCES, TESTS] = ['src/redis/datatypes/stream', 'test/redis/datatypes/stream'];
 
+const BLOCKED = 'test/simulation/blocked-in-ring.test.ts';
+
 export const streams: readonly Bug[] = [
   {
     name: 'stream-ids-by-the-partition-clock',
@@ -51,21 +53,21 @@ export const streams: readonly Bug[] = [
     name: 'dollar-sent-again',
     rule: 'X4',
     leavesOut: 'A woken reader says $ again, and so passes over the entry that has woken it.',
-    test: `${TESTS}/blocking.test.ts`,
+    test: BLOCKED,
     edits: [{ file: `${SOURCES}/blocking.ts`, find: '  resolve,\n', replace: '' }],
   },
   {
     name: 'readers-in-one-queue',
     rule: 'X5',
     leavesOut: 'Readers are woken in turns, so one that finds nothing keeps those behind it waiting.',
-    test: `${TESTS}/blocking.test.ts`,
+    test: BLOCKED,
     edits: [{ file: `${SOURCES}/blocking.ts`, find: "wakes: 'all'", replace: "wakes: 'first'" }],
   },
   {
     name: 'groups-in-one-queue',
     rule: 'X5',
     leavesOut: 'The consumers of all groups are one queue.',
-    test: `${TESTS}/blocking.test.ts`,
+    test: BLOCKED,
     edits: [{ file: `${SOURCES}/blocking.ts`, find: "options.group?.toString('latin1')", replace: "''" }],
   },
   {
@@ -73,7 +75,7 @@ export const streams: readonly Bug[] = [
     rule: 'X6',
     leavesOut: 'A woken reader may ask a replica that does not have the entry yet, and sleeps on.',
     test: 'test/gateway/commands/gateway-commands.test.ts',
-    edits: [{ file: 'src/gateway/commands/forwarder.ts', find: 'atOwner(routed)', replace: 'routed' }],
+    edits: [{ file: 'src/gateway/commands/forwarder.ts', find: 'atOwner(lanes)', replace: 'lanes' }],
   },
   {
     name: 'consumers-wake-each-other',

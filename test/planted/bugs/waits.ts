@@ -42,7 +42,7 @@ export const waits: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/serving/requests/requests.ts',
-        find: 'if (hasLeft(request.waiter))',
+        find: 'if (hasLeft(waiter))',
         replace: 'if (false)',
       },
     ],
@@ -135,5 +135,46 @@ export const waits: readonly Bug[] = [
     leavesOut: 'Elements are taken for the clients of a machine that has died without a sound.',
     test: BLOCKED,
     edits: [{ file: SERVING, find: '    areHeard &&= isHeard(gateway, at);\n', replace: '' }],
+  },
+  {
+    name: 'woken-client-has-no-claim',
+    rule: 'Y10',
+    leavesOut: 'A later RPOP takes the element for which a client was woken.',
+    test: 'test/simulation/blocked-in-ring.test.ts',
+    edits: [
+      {
+        file: 'src/slave/serving/requests/requests.ts',
+        find: ' ?? claimMetBy(state, replica, request, writeSet)',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'dropped-part-stays-away',
+    rule: 'Y10',
+    leavesOut:
+      'A part that its owner has dropped does not wait again, so its client sleeps beside an element.',
+    test: 'test/simulation/blocked-in-ring.test.ts',
+    edits: [
+      {
+        file: 'src/redis/frontend/blocking/spanning-wait.ts',
+        find: 'if (!this.#isWithdrawn) this.#enter(part);',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'waiter-does-not-hear-its-job-out',
+    rule: 'Y10',
+    leavesOut: 'A client is told of its timeout while its job runs, and the element is lost.',
+    test: 'test/redis/frontend/blocking/blocking-command.test.ts',
+    edits: [
+      {
+        file: 'src/redis/frontend/blocking/spanning-wait.ts',
+        find: "if (this.#stage !== 'waiting') return;",
+        replace:
+          "if (this.#stage === 'attempting' && this.#isWithdrawn) this.#end('nothing');\n    if (this.#stage !== 'waiting') return;",
+      },
+    ],
   },
 ];

@@ -105,14 +105,14 @@ export const work: readonly Bug[] = [
     edits: [{ file: WRITE_SET, find: '    this.undoVariables();\n', replace: '' }],
   },
   {
-    name: 'lock-changes-variables',
+    name: 'abandoned-round-keeps-variables',
     rule: 'L9',
-    leavesOut: "A function changes its library's variables in a `LOCK`, which may be released later.",
+    leavesOut: "A function changes its library's variables in a round that is abandoned.",
     test: 'test/simulation/transactions/functions.test.ts',
     edits: [
       {
-        file: 'src/slave/serving/cross-partition/lock-steps.ts',
-        find: '  if (writeSet.hasChangedVariables) return toHost(keys);\n',
+        file: 'src/slave/serving/conductor/attempt.ts',
+        find: '    undo();\n',
         replace: '',
       },
     ],
@@ -154,34 +154,6 @@ export const work: readonly Bug[] = [
         replace: `    if (!this.isInScript || isCollection || this.effects.length === 0)
       this.#workspace.add({ kind: 'put', key, value: record, isCollection, expiresAt });
 `,
-      },
-    ],
-  },
-  {
-    name: 'change-before-the-subscription-missed',
-    rule: 'W16',
-    leavesOut:
-      'A confirmed subscription wakes nobody, so a client sleeps on beside an element that came before it.',
-    test: 'test/gateway/change-feed.test.ts',
-    edits: [
-      {
-        file: 'src/gateway/change-feed.ts',
-        find: 'this.#events.wake(this.#unconfirmed.get(slave)?.shift() ?? []);',
-        replace: 'this.#unconfirmed.get(slave)?.shift();',
-      },
-    ],
-  },
-  {
-    name: 'waiter-does-not-hear-the-owner-out',
-    rule: 'W16',
-    leavesOut:
-      'Who has waited long enough is told so, though the owner is just being asked: the element that it gives is lost.',
-    test: 'test/redis/frontend/blocking/retrying-clients.test.ts',
-    edits: [
-      {
-        file: 'src/redis/frontend/blocking/retrying-clients.ts',
-        find: "    if (!isUndecided(waiter)) this.#end(waiter, waiter.ending ?? 'timeout');\n",
-        replace: "    this.#leave(waiter, 'timeout');\n",
       },
     ],
   },

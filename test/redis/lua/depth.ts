@@ -7,6 +7,9 @@ const DEEP = 190;
 export const deep: readonly string[] = [
   'local function f() redis.call("get", "k") coroutine.wrap(f)() end f()',
   'local function f() local c = coroutine.wrap(function() coroutine.yield() f() end) c() c() end f()',
+  'local function f() assert(coroutine.resume(coroutine.create(f))) end f()',
+  'local function f() redis.call("get", "k") for _ in f do end end f()',
+  'local t = setmetatable({}, {__call = function(t) for _ in t do end end}) t()',
   'local function f() return 1 + f() end f()',
   'local function f(n) local a = f(n + 1) return a end f(1)',
   'local function f(...) return 1 + f(1, ...) end f()',

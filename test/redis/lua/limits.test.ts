@@ -4,7 +4,7 @@ import type { Meter } from '../../../src/common/memory/meter.ts';
 import { Exhausted, scriptMeterOf } from '../../../src/redis/lua/limits.ts';
 import { deep } from './depth.ts';
 import { endless } from './endless.ts';
-import { limits, roomy, wireOf } from './scene.ts';
+import { limits, roomy, stepwiseWireOf, wireOf } from './scene.ts';
 
 const meterOf = (change: Partial<typeof limits>): Meter => scriptMeterOf({ ...limits, ...change });
 
@@ -101,6 +101,11 @@ describe('the stack of the process', () => {
       expect(reply, text).to.match(
         /^-ERR (Error compiling .*)?(user_script:1: )*(stack overflow|pattern too complex|the script takes too much time|chunk has too many syntax levels)/,
       );
+    });
+
+    it(`is enough for deep script ${index + 1} in a stepwise run`, () => {
+      const reply = sunk(1_500, () => stepwiseWireOf(text, { meter: meterOf({ steps: 60_000 }) }));
+      expect(reply, text).to.match(/stack overflow|too complex|too much time|too many syntax levels/);
     });
   }
 });

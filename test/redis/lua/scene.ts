@@ -57,6 +57,25 @@ export function ended(text: string, change?: Partial<Task>): Ending {
 export const wireOf = (text: string, change?: Partial<Task>): string =>
   encodeReply(ended(text, change).reply, 2).toString('latin1');
 
+const MISSING = new Error('missing');
+
+/** Like `wireOf`, for a run that is suspended at every command. */
+export function stepwiseWireOf(text: string, change?: Partial<Task>): string {
+  const script = compile(Buffer.from(text, 'latin1'));
+  if (script instanceof Failure) return wireOf(text);
+  const task = taskOf(change);
+  const work = script.stepwise({
+    ...task,
+    *callStepwise(args, protocol) {
+      yield MISSING;
+      return task.call(args, protocol);
+    },
+  });
+  let step = work.next();
+  while (step.done !== true) step = work.next();
+  return encodeReply(step.value.reply, 2).toString('latin1');
+}
+
 /** The same script, on the same lines, run below so many calls that they no longer use the stack of the process. */
 export const sunk = (text: string): string =>
   `local function sink(n, f) if n == 0 then return f() end return (sink(n - 1, f)) end return sink(300, function(...) ${text}\nend)`;

@@ -4,7 +4,7 @@
  */
 import type { Answer } from '../../judge/history.ts';
 import type { Transaction } from '../../judge/serializability.ts';
-import { type Command, multi } from './clients.ts';
+import { type Command, multi, outcomeOf } from './clients.ts';
 
 const WIDTH = 5;
 
@@ -26,10 +26,10 @@ export interface Intent {
 export interface Encoding {
   readonly commands: readonly Command[];
   readonly appends: readonly string[];
-  /** The keys that the commands name, if they use others too. */
-  readonly declared?: readonly string[];
-  /** What the reply to the last command says of the keys. */
-  readsIn(answer: Answer): Transaction['reads'];
+  /** It can be refused in a sound cluster, so it may be missing in the prefix of a pipeline. */
+  readonly mayBeRefused?: boolean;
+  /** What the reply to the last command, or all replies, say of the keys. */
+  readsIn(answer: Answer, all: readonly Answer[]): Transaction['reads'];
 }
 
 export type Form = (intent: Intent) => Encoding;
@@ -37,7 +37,7 @@ export type Form = (intent: Intent) => Encoding;
 export const valuesIn = (keys: readonly string[], values: Answer): Transaction['reads'] =>
   keys.map((key, at) => [key, listOf(values[at])]);
 
-const foundIn = (answer: Answer): readonly number[] | number =>
+export const foundIn = (answer: Answer): readonly number[] | number =>
   typeof answer === 'number' ? answer / WIDTH - 1 : listOf(answer);
 
 export const get: Form = ({ keys: [key] }) => ({
@@ -56,20 +56,6 @@ export const mget: Form = ({ keys }) => ({
   commands: [['MGET', ...keys]],
   appends: [],
   readsIn: (values) => valuesIn(keys, values),
-});
-
-/** For keys that are written once. Each is named twice as often as the one before, so the count has a bit for each. */
-export const exists: Form = ({ keys }) => ({
-  commands: [['EXISTS', ...keys.flatMap((key, at) => Array<string>(1 << at).fill(key))]],
-  appends: [],
-  readsIn: (count) => keys.map((key, at) => [key, (Number(count) >> at) & 1]),
-});
-
-/** For keys that are written once. */
-export const mset: Form = ({ id, keys }) => ({
-  commands: [[id % 3 === 0 ? 'MSETNX' : 'MSET', ...keys.flatMap((key) => [key, tokenOf(id)])]],
-  appends: keys,
-  readsIn: (answer) => (answer === 0 ? [[keys[0], 1]] : []),
 });
 
 export const inParts: Form = ({ id, keys, appends }) => ({
@@ -94,6 +80,36 @@ export const renaming: Form = ({ id, keys, appends }) => ({
   readsIn: (answers) => valuesIn([...keys, 'aside'], answers[0]),
 });
 
+/** If EXEC runs, the values that were read behind WATCH still hold at that moment. */
+export const watching: Form = ({ id, keys, appends }) => ({
+  commands: [
+    ['WATCH', ...keys],
+    ['MGET', ...keys],
+    ...multi(...appends.map((key) => ['APPEND', key, tokenOf(id)])),
+  ],
+  appends,
+  mayBeRefused: true,
+  readsIn: (_, [watch, values]) =>
+    watch === 'OK' && outcomeOf(values) === 'done' ? valuesIn(keys, values) : [],
+});
+
+const beyondLimit = (key: string): Command => ['BF.RESERVE', `{${key}}huge`, '0.000000001', 1 << 30];
+
+/** A limit undoes no other command of the pipeline. */
+export const tooLarge: Form = ({ keys: [key] }) => ({
+  commands: [beyondLimit(key)],
+  appends: [],
+  readsIn: () => [[key, NaN]],
+});
+
+/** A limit at one owner undoes the transaction at all. */
+export const tooLargeInParts: Form = ({ id, keys }) => ({
+  commands: multi(...keys.map((key) => ['APPEND', key, tokenOf(id)]), beyondLimit(keys[0])),
+  appends: keys,
+  mayBeRefused: true,
+  readsIn: () => [[keys[0], NaN]],
+});
+
 const SCRIPT = [
   'local found = {} for at = 1, #ARGV, 2 do',
   "found[#found + 1] = redis.call('GET', ARGV[at])",
@@ -106,7 +122,6 @@ const scriptDeclaring = (
   { id, keys, appends }: Intent,
   text = SCRIPT,
 ): Encoding => ({
-  declared,
   commands: [
     [
       appends.length === 0 ? 'EVAL_RO' : 'EVAL',
@@ -125,8 +140,36 @@ export const script: Form = (intent) => scriptDeclaring(intent.keys, intent);
 export const undeclaredScript: Form = (intent) =>
   scriptDeclaring(intent.keys.slice(0, intent.id % intent.keys.length), intent);
 
+/** No gateway knows its text, so it is sent to the owner of its first key, and is found there to need others. */
+export const strayingScript: Form = (intent) =>
+  scriptDeclaring(intent.keys.slice(0, 1), intent, `${SCRIPT} -- ${intent.id}`);
+
+const FAILING_SCRIPT = SCRIPT.replace('return found', "error({err = 'ERR on purpose'})");
+
+/** The simulated cluster undoes a script that fails. */
+export const failingScript: Form = (intent) => ({
+  ...scriptDeclaring(intent.keys.slice(0, 1 + (intent.id % 2)), intent, FAILING_SCRIPT),
+  mayBeRefused: true,
+});
+
+const CHOOSING_SCRIPT = [
+  "local first = redis.call('APPEND', KEYS[1], ARGV[1])",
+  'local other = ARGV[2 + first % (#ARGV - 1)]',
+  "return {first, other, redis.call('GET', other)}",
+].join(' ');
+
+/** The value of its first key decides which other key it reads. */
+export const choosingScript: Form = ({ id, keys: [key, ...others] }) => ({
+  commands: [['EVAL', CHOOSING_SCRIPT, 1, key, tokenOf(id), ...others]],
+  appends: [key],
+  readsIn: (answer) => [
+    [key, foundIn(answer[0])],
+    [answer[1], listOf(answer[2])],
+  ],
+});
+
 const TIMED_SCRIPT = `redis.call('EXISTS', table.concat(redis.call('TIME'))) ${SCRIPT}`;
 
-/** Also needs a key that differs from run to run, so that its attempts inherit each other's locks. */
+/** Also needs a key that differs from run to run, which no rehearsal can foresee. */
 export const timedScript: Form = (intent) =>
   scriptDeclaring(intent.keys.slice(0, 1 + (intent.id % 2)), intent, TIMED_SCRIPT);

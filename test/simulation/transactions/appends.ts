@@ -2,8 +2,9 @@
  * Clients that read and append to a few keys, in every form that a gateway or a slave takes.
  *
  * Invariants
- *   1. Their history is strictly serializable.
- *   2. SCAN and KEYS find each key whose write was acknowledged before they began.
+ *   1. Their history is strictly serializable, and no write takes effect twice.
+ *   2. A pipeline takes effect in its order. If its connection closes, a prefix of it does.
+ *   3. SCAN finds each key whose write was acknowledged before it began.
  */
 import { invariant } from '../../../src/common/invariant.ts';
 import { traits } from '../../../src/common/replication.ts';
@@ -11,7 +12,8 @@ import type { Answer } from '../../judge/history.ts';
 import { anomalyIn, type Transaction } from '../../judge/serializability.ts';
 import type { World } from '../world.ts';
 import * as forms from './append-forms.ts';
-import { ask, type Clients, multi, outcomeOf, type Task, textOf } from './clients.ts';
+import { BRIEF, BriefKeys } from './brief-keys.ts';
+import { ask, type Clients, CLOSED, multi, outcomeOf, type Task, textOf } from './clients.ts';
 import type { Ring } from './ring.ts';
 import { type Insist, someOf, type Workload } from './workload.ts';
 
@@ -25,24 +27,31 @@ const WIDE = [
   forms.script,
   forms.undeclaredScript,
   forms.timedScript,
+  forms.strayingScript,
+  forms.choosingScript,
+  forms.watching,
 ];
+const FAILING = [forms.tooLarge, forms.tooLargeInParts, forms.failingScript];
 
-const READS = [forms.get, forms.mget, forms.mget, forms.mget];
+const READS = [forms.get, forms.get, forms.get, forms.mget];
 
-/** Each command of a pipeline is one of some forms. */
+/** Each command of a pipeline has one of these forms. */
 const PIPELINES = [
-  [PLAIN, PLAIN, PLAIN],
-  [PLAIN, WIDE, PLAIN],
-  [WIDE, WIDE],
-  [READS, READS, READS],
+  [forms.append],
+  [forms.append],
+  READS,
+  PLAIN,
+  [...PLAIN, forms.append, forms.inParts, forms.mget],
+  [...PLAIN, forms.append, forms.strayingScript],
+  [...PLAIN, ...PLAIN, ...PLAIN, ...FAILING],
+  [...PLAIN, ...PLAIN, ...PLAIN, ...WIDE],
 ];
+const PIPELINE_LENGTH_MAX = 6;
 
 /** After so many transactions a new key takes the place of the oldest, so that values stay short. */
 const NEW_KEY_EVERY = 25;
 
 type Planned = forms.Intent & forms.Encoding;
-
-const namedBy = ({ declared, keys }: Planned): readonly string[] => declared ?? keys;
 
 export class Appends implements Workload {
   readonly #ring: Ring;
@@ -50,7 +59,9 @@ export class Appends implements Workload {
   readonly #clients: Clients;
   readonly #history: Transaction[] = [];
   readonly #keyCount: number;
+  readonly #brief = new BriefKeys();
   #lastId = 0;
+  #lastTime = 0;
 
   constructor(ring: Ring, clients: Clients) {
     this.#ring = ring;
@@ -59,22 +70,31 @@ export class Appends implements Workload {
     this.#keyCount = ring.world.pick([3, 5, 8]);
   }
 
-  next(): Task {
+  next(): Task<unknown> {
     const world = this.#world;
     return world.pick([
       () => this.#send(this.#plan(world.pick(WIDE))),
-      () => this.#send(...world.pick(PIPELINES).map((some) => this.#plan(world.pick(some)))),
-      () => this.#observed(this.#plan(world.pick(WIDE)), forms.mget),
-      () => this.#create(),
+      () => this.#send(...this.#pipeline(world.pick(PIPELINES))),
+      () => this.#observed(this.#pipeline(world.pick(PIPELINES)), forms.mget),
+      () => this.#send(...this.#pipelineOfOneLane()),
+      () => this.#observed([this.#plan(world.pick(WIDE))], forms.mget),
+      () => this.#createAndDelete(),
       () => this.#compareAndSet(),
       () => this.#atSlave(this.#plan(world.pick(PLAIN))),
     ])();
   }
 
   audit(insist: Insist): void {
-    const keys = [...new Set(['aside', ...this.#history.flatMap(({ appends }) => appends)])];
+    const keys = ['aside', ...appendedBy(this.#history)];
     const values = insist(['MGET', ...keys]);
-    const anomaly = anomalyIn(this.#history, new Map(keys.map((key, at) => [key, forms.listOf(values[at])])));
+    const lists = new Map([
+      ...keys.map((key, at) => [key, forms.listOf(values[at])] as const),
+      ...this.#brief.listsOf(insist(['MGET', ...this.#brief.keys, 'aside'])),
+    ]);
+    const history = this.#ring.mayRefuse
+      ? this.#history.map((one) => ({ ...one, isCutOff: false }))
+      : this.#history;
+    const anomaly = anomalyIn(history, lists);
     invariant(anomaly === undefined, () => [anomaly.kind, ...anomaly.evidence].join('\n'));
   }
 
@@ -90,38 +110,51 @@ export class Appends implements Workload {
     return { ...intent, ...form(intent) };
   }
 
-  /** A pipeline is ordered where its transactions name the same key. */
-  *#send(...pipeline: readonly Planned[]): Task {
-    const began = this.#world.now;
+  #pipeline(some: readonly forms.Form[]): readonly Planned[] {
+    const length = this.#world.between(2, PIPELINE_LENGTH_MAX);
+    return Array.from({ length }, () => this.#plan(this.#world.pick(some)));
+  }
+
+  /** All commands name the same key, and the script among them turns out to need others. */
+  #pipelineOfOneLane(): readonly Planned[] {
+    const keys = this.#someKeys();
+    const around = (): Planned => this.#plan(this.#world.pick(PLAIN), keys);
+    return [around(), this.#plan(forms.strayingScript, keys), around(), around()];
+  }
+
+  /** No two readings are equal, so a command that is sent at the moment of a reply counts as later. */
+  #now(): number {
+    return (this.#lastTime = Math.max(this.#world.now, this.#lastTime + 1e-6));
+  }
+
+  /** Returns whether all is done. */
+  *#send(...pipeline: readonly Planned[]): Task<boolean> {
+    const began = this.#now();
     const answers = [...(yield pipeline.flatMap(({ commands }) => commands))];
-    for (const [at, planned] of pipeline.entries()) {
-      const earlier = pipeline
-        .slice(0, at)
-        .filter((other) => namedBy(other).some((key) => namedBy(planned).includes(key)));
-      const answer = answers.splice(0, planned.commands.length).at(-1);
-      this.#history.push({ ...this.#recordOf(planned, answer), began, follows: earlier.map(({ id }) => id) });
-    }
+    const ended = this.#now();
+    const records = pipeline.map((planned, at) => ({
+      ...recordOf(planned, answers.splice(0, planned.commands.length)),
+      began,
+      ended,
+      follows: pipeline.slice(0, at).map(({ id }) => id),
+    }));
+    this.#history.push(...records);
+    return records.every(({ outcome }) => outcome === 'done');
   }
 
-  #recordOf({ id, commands, appends, readsIn }: Planned, answer: Answer): Omit<Transaction, 'began'> {
-    const isAborted = answer === null && commands.length > 1;
-    const outcome = isAborted ? 'refused' : outcomeOf(answer);
-    const reads = outcome === 'done' ? readsIn(answer) : [];
-    return { id, outcome, reads, appends, ended: this.#world.now, text: textOf(commands, answer) };
-  }
-
-  /** Other clients read the transaction's keys while it runs, since half of it could show only then. */
-  *#observed(planned: Planned, wideRead: forms.Form): Task {
-    const world = this.#world;
-    this.#clients.start(world.pick(this.#ring.gateways), this.#observe(planned.keys, wideRead));
-    yield* this.#send(planned);
+  /** Other clients read the keys meanwhile, the last first, since half of a transaction or a hole could show only then. */
+  *#observed(pipeline: readonly Planned[], wideRead: forms.Form): Task<boolean> {
+    const keys = [...new Set(pipeline.flatMap((planned) => planned.keys))].reverse();
+    this.#clients.start(this.#world.pick(this.#ring.gateways), this.#observe(keys, wideRead));
+    return yield* this.#send(...pipeline);
   }
 
   *#observe(keys: readonly string[], wideRead: forms.Form): Task {
     const world = this.#world;
     yield world.between(0, 25);
-    if (world.chance(50)) return yield* this.#send(this.#plan(wideRead, keys));
-    for (const key of [...keys, ...keys]) yield* this.#atSlave(this.#plan(forms.get, [key]));
+    if (wideRead !== forms.mget || world.chance(30)) yield* this.#send(this.#plan(wideRead, keys));
+    else if (world.chance(30)) yield* this.#send(...keys.map((key) => this.#plan(forms.get, [key])));
+    else for (const key of [...keys, ...keys]) yield* this.#atSlave(this.#plan(forms.get, [key]));
   }
 
   /** Starts a cluster client. It reads at any member if the protocol makes that linearizable. */
@@ -140,12 +173,23 @@ export class Appends implements Workload {
     yield* this.#send(planned);
   }
 
-  *#create(): Task {
-    const keys = ['a', 'b', 'c'].map((letter) => `${letter}${this.#lastId}:list`);
-    yield* this.#observed(this.#plan(forms.mset, keys), forms.exists);
-    if (this.#world.chance(50)) return;
-    const expected = this.#history.flatMap(({ outcome, appends }) => (outcome === 'done' ? appends : []));
-    const found = yield* this.#world.chance(70) ? ask(['KEYS', '*:list']) : scan();
+  *#createAndDelete(): Task {
+    const [world, brief] = [this.#world, this.#brief];
+    const keys = ['a', 'b', 'c'].map((letter) => `${letter}${this.#lastId}${BRIEF}`);
+    const lookOf = (): forms.Form => world.pick([brief.counting, brief.counting, brief.listing]);
+    const listings = [brief.listing, brief.listingInMulti, brief.listingInScript];
+    const writing = (form: forms.Form): Task<boolean> =>
+      world.chance(50)
+        ? this.#observed([this.#plan(form, keys)], lookOf())
+        : this.#send(this.#plan(form, keys), this.#plan(world.pick(listings)));
+    if (!(yield* writing(brief.creating))) return;
+    brief.acknowledge(keys);
+    yield* world.chance(75) ? writing(brief.deleting) : this.#scan();
+  }
+
+  *#scan(): Task {
+    const expected = appendedBy(this.#history.filter(({ outcome }) => outcome === 'done'));
+    const found = yield* scan();
     const missed = Array.isArray(found) ? expected.filter((key) => !found.includes(key)) : [];
     invariant(missed.length === 0, () => `a scan that ends at ${this.#world.now} misses ${missed.join(' ')}`);
   }
@@ -161,8 +205,28 @@ export class Appends implements Workload {
     const commands = isMset
       ? multi(['MSET', ...pairs.flat()])
       : multi(...pairs.map((pair) => ['SET', ...pair]));
-    yield* this.#send({ id, keys, appends, commands, readsIn: () => forms.valuesIn(keys, values) });
+    yield* this.#send({
+      id,
+      keys,
+      appends,
+      commands,
+      mayBeRefused: true,
+      readsIn: () => forms.valuesIn(keys, values),
+    });
   }
+}
+
+const appendedBy = (history: readonly Transaction[]): readonly string[] =>
+  [...new Set(history.flatMap(({ appends }) => appends))].filter((key) => !key.endsWith(BRIEF));
+
+function recordOf(planned: Planned, answers: readonly Answer[]): Omit<Transaction, 'began' | 'ended'> {
+  const { id, commands, appends, mayBeRefused = false } = planned;
+  const answer = answers.at(-1);
+  const isAborted = answer === null && commands.length > 1;
+  const outcome = isAborted ? 'refused' : outcomeOf(answer);
+  const reads = outcome === 'done' ? planned.readsIn(answer, answers) : [];
+  const isCutOff = answer === CLOSED && !mayBeRefused;
+  return { id, outcome, reads, appends, isCutOff, text: textOf(commands, answer) };
 }
 
 function* scan(): Task<Answer> {

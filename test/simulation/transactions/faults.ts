@@ -1,4 +1,4 @@
-/** The faults that strike while transactions run: those of every trial, and some that aim at gateways. */
+/** The faults that strike while transactions run: those of every trial, and some that aim at gateways or the conductor. */
 import { cutFor } from '../damage.ts';
 import type { FaultKind } from '../fault-kinds.ts';
 import { strike } from '../faults.ts';
@@ -13,20 +13,25 @@ const USUAL: readonly FaultKind[] = [
   'crash-coordination',
   'pause',
   'stall',
+  'pause',
   'cut',
+  'cut-one-way',
+  'break-link',
   'cut-off',
   'cut-server',
   'slow-link',
+  'storm',
   'slow-disk',
   'full-disk',
   'veto',
+  'step-down',
   'step-down',
   'wipe',
   'join',
   'drain',
 ];
 
-/** The longest outlasts a request, so a gateway goes on after others have ended its transactions. */
+/** The longest outlasts a request, so a paused server goes on after others have given it up. */
 const DURATIONS_IN_TIMEOUTS = [0.05, 0.2, 0.8, 1.5];
 
 /** `place` chooses a gateway. */
@@ -38,6 +43,7 @@ const OF_GATEWAYS: Readonly<Record<string, Injector>> = {
     else cluster.crashServer(cluster.servers[place]);
     world.in(ms, () => startMachine(cluster, place));
   },
+  'close-clients': ({ gateways }, place) => gateways[place].sendAway(),
   'pause-gateway': ({ gateways }, place, ms) => gateways[place].process.pause(ms),
   'break-gateway-links': ({ gateways, slaves }, place) =>
     slaves.forEach((slave) => gateways[place].breakLinks(slave)),
@@ -61,7 +67,7 @@ const OF_GATEWAYS: Readonly<Record<string, Injector>> = {
 export function strikeAny(ring: Ring): void {
   const { world, cluster } = ring;
   const ms = world.pick(DURATIONS_IN_TIMEOUTS) * cluster.settings.requestTimeoutMs + world.between(0, 29);
-  if (world.chance(50)) {
+  if (world.chance(40)) {
     const [kind, place] = [
       world.pick(Object.keys(OF_GATEWAYS)),
       world.between(0, cluster.servers.length - 1),
@@ -69,7 +75,9 @@ export function strikeAny(ring: Ring): void {
     cluster.say(`── ${kind} ${place + 1} for ${ms} ms`);
     return OF_GATEWAYS[kind](ring, place, ms);
   }
-  const [kind, slave] = [world.pick(USUAL), world.between(1, 3)];
+  const kind = world.pick(USUAL);
+  const slave = 1 + ring.slaves.indexOf((world.chance(40) && ring.conductor) || world.pick(ring.slaves));
+  ring.mayRefuse ||= kind === 'full-disk' || kind === 'veto';
   // A slave can leave only if another takes its place.
   for (const each of kind === 'drain' ? (['join', kind] as const) : [kind])
     strike(cluster, { kind: each, at: world.now, slave, other: slave + world.between(1, 2), ms });

@@ -15,8 +15,7 @@ const LIBRARY = `#!lua name=l
 
 function sceneWithLibrary(): Scene {
   const scene = new Scene();
-  for (const key of [scene.a, scene.b])
-    scene.ring.membersOf(key)[0].state.config.scripts.libraries = librariesFrom([LIBRARY]);
+  for (const { state } of scene.ring.slaves) state.config.scripts.libraries = librariesFrom([LIBRARY]);
   return scene;
 }
 
@@ -40,13 +39,13 @@ describe('a function in a ring counts only the runs that take effect', () => {
     expect(call.wait()).to.deep.equal([1, 2]);
   });
 
-  it('if its transaction loses its locks', () => {
+  it('if its round is abandoned', () => {
     const scene = sceneWithLibrary();
     const { a, b } = scene;
-    const decide = scene.hold('decide', a);
+    const run = scene.hold('run', b);
     const call = scene.send(1, ...multi(['INCR', a], ['FCALL', 'count', 1, b, b]));
-    scene.ring.passUntil('the lock is released', () => scene.ring.openRecords);
-    decide.release();
+    scene.dropHold(b);
+    run.release();
     expect([call.wait(), scene.say('GET', b)]).to.deep.equal([[1, 1], '1']);
   });
 });

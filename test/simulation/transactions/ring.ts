@@ -1,10 +1,11 @@
 /** A cluster with several partitions and several gateways: a ring, or three machines in symmetric mode. */
-import { nameOf } from '../../../src/common/ids.ts';
 import { invariant } from '../../../src/common/invariant.ts';
 import type { Replication } from '../../../src/common/replication.ts';
+import type { SlotRules } from '../../../src/common/slot-rules.ts';
 import { partitionOf } from '../../../src/common/slot.ts';
 import { isSymmetric } from '../../../src/common/view.ts';
 import { QUIET_POLICY } from '../../../src/coordination/membership/grace.ts';
+import { committedLockOf } from '../../../src/slave/replication/locks.ts';
 import { type Arrangement, Cluster } from '../cluster.ts';
 import { slotOfName } from '../databases.ts';
 import type { GatewayDispatcher } from '../gateway-dispatcher.ts';
@@ -18,19 +19,23 @@ const PATIENCE_MS = 60_000;
 const LOOK_MS = 20;
 const KEEP_ALIVE_MS = 2_000;
 
-/** Locks and decisions age by the request timeout, so a short one saves most of a seed's idle time. */
+/** Clients wait for a request timeout after some faults, so a short one saves most of a seed's idle time. */
 const REQUEST_TIMEOUTS_MS = [1_200, 1_200, 1_200, USUAL_PACE.requestTimeoutMs];
 
 /** What is not left to the seed. */
 interface Shape {
   readonly hasGatewaysInSlaves?: boolean;
   readonly requestTimeoutMs?: number;
+  readonly partitions?: number;
+  readonly together?: SlotRules;
   readonly configOf?: Arrangement['configOf'];
 }
 
 export class Ring {
   readonly world: World;
   readonly cluster: Cluster;
+  /** An owner may refuse a write and take the next, because its memory or its disk is full, or it has a veto. */
+  mayRefuse = false;
 
   constructor(seed: number, replication: Replication, shape: Shape = {}) {
     const world = (this.world = new World(seed));
@@ -42,8 +47,9 @@ export class Ring {
       requestTimeoutMs,
       minCopies: 1,
       tokens: 8,
-      partitions: 4,
+      partitions: shape.partitions ?? 4,
       replicas,
+      ...(shape.together && { together: shape.together }),
       replication,
     };
     this.cluster = new Cluster(world, hasGatewaysInSlaves ? { ...settings, membersMin: 2 } : settings, {
@@ -79,10 +85,10 @@ export class Ring {
   }
 
   /**
-   * The locks and decisions that any member has committed. A follower does not count if it has every entry, and lacks only
+   * The holds, and the seals that any member has committed. A follower does not count if it has every entry, and lacks only
    * the commit position, which an idle owner does not repeat.
    */
-  get openRecords(): readonly string[] {
+  get locks(): readonly string[] {
     return this.cluster.coordination.state.view.configurations.flatMap(({ members }, partition) =>
       members.flatMap(({ slave }, place) => {
         const [replica, owner] = [slave, members[0].slave].map(
@@ -90,11 +96,18 @@ export class Ring {
         );
         const end = replica?.log.end.seq;
         if (place > 0 && end === owner?.committed && end > replica?.committed) return [];
-        const open = replica?.table.transactions;
-        const keys = open === undefined ? [] : [...open.locks.keys(), ...open.decisions.keys()];
-        return keys.map((key) => `${nameOf(key)} of partition ${partition} at ${slave}`);
+        const locks = { seal: replica && committedLockOf(replica), hold: replica?.prepared.hold };
+        return Object.entries(locks).flatMap(([kind, lock]) =>
+          lock === undefined ? [] : `${kind} of partition ${partition} at ${slave}`,
+        );
       }),
     );
+  }
+
+  /** The owner of partition 0, as the last leader knows it. */
+  get conductor(): SlaveProcess | undefined {
+    const { coordination, slaves } = this.cluster;
+    return slaves.get(coordination.state.view.configurations[0].members[0]?.slave);
   }
 
   partitionOf(key: string): number {

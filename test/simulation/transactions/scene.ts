@@ -1,70 +1,71 @@
-/** A calm ring with two gateways, in which a test holds up chosen steps of transactions at the slaves. */
-import { invariant } from '../../../src/common/invariant.ts';
+/** A calm ring with two gateways, in which a test holds up chosen steps of rounds. */
 import type { Replication } from '../../../src/common/replication.ts';
-import { decoded } from '../../../src/common/wire/layout.ts';
-import { STEPS, type StepsMessage } from '../../../src/redis/keyspace/locks/steps.ts';
+import type { Order } from '../../../src/redis/rounds/steps.ts';
 import type { Answer } from '../../judge/history.ts';
 import type { Server } from '../client-side.ts';
-import type { Connection } from '../connection.ts';
 import type { SlaveProcess } from '../slave.ts';
-import { ask, Clients, type Command, type Task } from './clients.ts';
+import { Clients, type Command, type Task } from './clients.ts';
 import { firstReaching } from '../situations.ts';
+import { type Held, heldMessages, stepsFrom } from './held.ts';
 import { Ring } from './ring.ts';
 
 export interface Call {
   /** The reply to the last command, once it has come. */
   reply?: Answer;
+  replies?: readonly Answer[];
   wait(): Answer;
 }
 
-/** The next step of a kind at a slave waits, with all that follows on its link. */
-export class HeldStep {
-  #link: Connection | undefined;
-  #held: (() => void)[] | undefined = [];
+/** A command gets as far as it can in this time. The conductor waits for an owner for more than three of them. */
+const MOMENT_MS = 70;
 
-  constructor(slave: SlaveProcess, kind: StepsMessage['kind']) {
-    const take = slave.take.bind(slave);
-    slave.take = (connection, args) => {
-      if (`${args.at(-2)}` === 'STEPS' && decoded(STEPS, args.at(-1)).kind === kind)
-        this.#link ??= connection;
-      if (this.#held !== undefined && connection === this.#link)
-        this.#held.push(() => take(connection, args));
-      else take(connection, args);
-    };
-  }
-
-  release(): void {
-    invariant(this.#link !== undefined, 'the step has come');
-    for (const take of this.#held) take();
-    this.#held = undefined;
-  }
-}
-
-/** A transaction gets as far as it can in this time, and its locks are still young. */
-const MOMENT_MS = 150;
-
-const KEYS = [...'abcdefgh'];
+const KEYS = [...'abcdefghijklmnop'];
 
 export class Scene {
   readonly ring: Ring;
-  /** Two keys with different owners. A transaction that names `a` first has its host there, and locks `b`. */
-  readonly a = KEYS[0];
+  /** Two keys whose owners differ from each other, and from the conductor. */
+  readonly a: string;
   readonly b: string;
   readonly #clients: Clients;
 
   constructor(replication: Replication = 'successor') {
-    [this.ring, this.b] = firstReaching('two owners', (seed) => {
+    [this.ring, this.a, this.b] = firstReaching('three owners', (seed) => {
       const ring = new Ring(seed, replication, { hasGatewaysInSlaves: false, requestTimeoutMs: 3_000 });
       ring.open();
-      const other = KEYS.find((key) => ring.membersOf(key)[0] !== ring.membersOf(this.a)[0]);
-      return other === undefined ? undefined : ([ring, other] as const);
+      const others = ring.slaves.filter((slave) => slave !== ring.conductor);
+      const [a, b] = others.map((slave) => KEYS.find((key) => ring.membersOf(key)[0] === slave));
+      return a === undefined || b === undefined ? undefined : ([ring, a, b] as const);
     });
     this.#clients = new Clients(this.ring.world);
     this.#clients.mayFail = true;
+    this.#clients.expected = /^(LIMIT|NOPERM|ERR .*transaction|WRONGTYPE)/;
   }
 
-  hold(kind: StepsMessage['kind'], key: string): HeldStep {
-    return new HeldStep(this.ring.membersOf(key)[0], kind);
+  /** A key of partition 0. */
+  get besideLedger(): string {
+    return KEYS.find((key) => this.ring.partitionOf(key) === 0);
+  }
+
+  ownerOf(key: string): SlaveProcess {
+    return this.ring.membersOf(key)[0];
+  }
+
+  /** Holds the conductor's steps for the key's owner, from the next of this kind on. A `header` finishes a round. */
+  hold(kind: Order['kind'], key: string): Held {
+    return heldMessages(this.ring.cluster, stepsFrom(kind, this.ring.partitionOf(key)));
+  }
+
+  /** Keeps the partition's new entries uncommitted. */
+  holdCommits(partition: number): Held {
+    return heldMessages(
+      this.ring.cluster,
+      (message) => message.kind === 'append' && message.items.some((item) => item.partition === partition),
+    );
+  }
+
+  /** An owner may do that at any time, and does in a failover. */
+  dropHold(key: string): void {
+    this.ownerOf(key).state.replicas[this.ring.partitionOf(key)].prepared.hold = undefined;
   }
 
   /** Sends the commands to a slave, or to the gateway with this number, and lets a moment pass. */
@@ -77,7 +78,8 @@ export class Scene {
       },
     };
     function* task(): Task {
-      call.reply = yield* ask(...commands);
+      call.replies = yield commands;
+      call.reply = call.replies.at(-1);
     }
     this.#clients.start(typeof to === 'number' ? ring.gateways[to] : to, task());
     ring.pass(MOMENT_MS);

@@ -5,15 +5,16 @@
  * Invariants, beside those of the workloads
  *   1. No command fails before the first fault.
  *   2. Every client is answered, unless its connection closes.
- *   3. When the faults are over, all locks and decisions go, without a client that asks for their keys.
+ *   3. When the faults are over, all seals and holds go, without a client that asks for their keys.
  */
 import type { Replication } from '../../../src/common/replication.ts';
 import type { Answer } from '../../judge/history.ts';
 import type { Cluster } from '../cluster.ts';
 import { makePeace } from '../faults.ts';
 import { Appends } from './appends.ts';
-import { ask, Clients, type Command, outcomeOf, type Task, textOf } from './clients.ts';
+import { Clients, type Command, outcomeOf, type Task, textOf } from './clients.ts';
 import { strikeAny } from './faults.ts';
+import { MovedValues } from './moved-values.ts';
 import { Queues } from './queues.ts';
 import { Ring } from './ring.ts';
 import { MAXMEMORY_BYTES, VolatileKeys } from './volatile-keys.ts';
@@ -24,6 +25,9 @@ const CROWD = 20;
 const CROWD_PERCENT = 4;
 const OPERATIONS_PER_BURST = 3;
 
+/** One seed in so many has more partitions than a round has members. */
+const WIDE_EVERY = 11;
+
 export class TransactionTrial {
   readonly cluster: Cluster;
   readonly #ring: Ring;
@@ -33,13 +37,16 @@ export class TransactionTrial {
   readonly #isEvicting: boolean;
 
   constructor(seed: number, replication: Replication) {
-    const ring = (this.#ring = new Ring(seed, replication));
+    const ring = (this.#ring = new Ring(seed, replication, { partitions: seed % WIDE_EVERY === 0 ? 16 : 4 }));
     const clients = (this.#clients = new Clients(ring.world));
     this.cluster = ring.cluster;
-    this.#isEvicting = ring.world.chance(12);
+    this.#isEvicting = ring.mayRefuse = ring.world.chance(12);
+    clients.gapPercent = ring.world.pick([0, 15, 50]);
+    clients.expected = /^ERR on purpose|^LIMIT a Bloom filter/;
     const [appends, queues] = [new Appends(ring, clients), new Queues(ring, clients)];
     const volatile = new VolatileKeys(ring, clients, this.#isEvicting);
-    const mixes = [[appends], [appends], [appends, queues, volatile], [queues]];
+    const moved = new MovedValues(ring);
+    const mixes = [[appends], [appends], [appends, moved], [appends, queues, volatile], [queues], [moved]];
     this.#workloads = this.#isEvicting ? [appends, volatile, volatile] : ring.world.pick(mixes);
   }
 
@@ -57,12 +64,13 @@ export class TransactionTrial {
         kind: 'maxmemory',
         change: { bytes: MAXMEMORY_BYTES, policy: 'volatile-ttl' },
       });
+    for (const workload of this.#workloads) workload.prepare?.((...commands) => this.#insist(commands));
     this.#burst(ring.world.pick([0, 0, 1]));
     this.#burst(ring.world.pick([1, 1, 2]));
     makePeace(this.cluster);
     ring.heal();
-    ring.passUntil('all transactions end', () => ring.openRecords);
-    for (const workload of new Set(this.#workloads)) workload.audit((command) => this.#insist(command));
+    ring.passUntil('all rounds end', () => ring.locks);
+    for (const workload of new Set(this.#workloads)) workload.audit((...commands) => this.#insist(commands));
     return this;
   }
 
@@ -90,16 +98,17 @@ export class TransactionTrial {
     this.#ring.passUntil('every client is answered', () => this.#clients.unanswered);
   }
 
-  #insist(command: Command): Answer {
+  #insist(commands: readonly Command[]): Answer {
     const ring = this.#ring;
     let answer: Answer;
     function* task(): Task {
-      answer = yield* ask(command);
+      const answers = yield commands;
+      answer = answers.find((one) => outcomeOf(one) !== 'done') ?? answers.at(-1);
     }
     ring.passUntil('the data can be read', () => {
       this.#clients.start(ring.world.pick(ring.gateways), task());
       this.#awaitClients();
-      return outcomeOf(answer) === 'done' ? [] : [textOf([command], answer)];
+      return outcomeOf(answer) === 'done' ? [] : [textOf(commands, answer)];
     });
     return answer;
   }

@@ -3,12 +3,14 @@ import type { Answer } from '../../judge/history.ts';
 import type { World } from '../world.ts';
 import type { Command, Task } from './clients.ts';
 
-/** Sends a command until it succeeds, while no other client runs. */
-export type Insist = (command: Command) => Answer;
+/** Sends the commands until all succeed, while no other client runs. */
+export type Insist = (...commands: readonly Command[]) => Answer;
 
 export interface Workload {
+  /** Writes the first data, before any fault. */
+  prepare?(insist: Insist): void;
   /** One operation of a client at a gateway. */
-  next(): Task;
+  next(): Task<unknown>;
   /** Checks the data when all clients have ended, and no transaction is open. */
   audit(insist: Insist): void;
 }

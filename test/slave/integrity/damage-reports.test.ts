@@ -80,7 +80,7 @@ describe('the last replica of a partition, with a damaged record', () => {
   it('is found by a checkpoint, which stores nothing, and the write stays readable', () => {
     expect(bench.run(`SET ${K1} new`)).to.equal('OK');
     const { checkpointed } = bench.replica.table;
-    bench.feed({ kind: 'snapshot', request: { kind: 'checkpoint', partitions: [P] } });
+    bench.feed({ kind: 'checkpoint', partitions: [P] });
     bench.fill();
     expect(bench.replica.table).to.include({ checkpointed, isDamaged: true });
     expect(say(`GET ${K1}`)).to.equal('$3 new');
@@ -214,7 +214,7 @@ describe('a damaged slave with another member', () => {
     run(`SET ${K3} x`);
     run(`SET ${K3} y`);
     hide(b, K1);
-    b.feed({ kind: 'snapshot', request: { kind: 'checkpoint', partitions: [P] } });
+    b.feed({ kind: 'checkpoint', partitions: [P] });
     b.feed({ kind: 'damaged', why: 'a page is damaged' });
     b.tick();
     expect([b.tables.pending, b.replica.table.isDamaged]).to.deep.equal([1, false]);

@@ -100,7 +100,7 @@ describe('the scrub', () => {
     bench.wait(SCRUB_MS);
     for (let round = 0; round < 10; round += 1) {
       bench.run(`SET ${K1} ${round}`);
-      bench.feed({ kind: 'snapshot', request: { kind: 'checkpoint', partitions: [P] } });
+      bench.feed({ kind: 'checkpoint', partitions: [P] });
       bench.wait(200);
       bench.tick();
       bench.persist();

@@ -22,9 +22,9 @@ describe('the cache of records', () => {
     commit: store.commit.bind(store),
   };
 
-  function tableOf(index: Partition): Table {
+  function tableOf(index: Partition, bytes = 1_000, isCollection = true): Table {
     const table = emptyTable(index);
-    const effects = NAMES.map((name) => ({ ...put(name, `${index}`.repeat(1_000)), isCollection: true }));
+    const effects = NAMES.map((name) => ({ ...put(name, `${index}`.repeat(bytes)), isCollection }));
     apply(table, entry(1, 1, 1, effects), new ReadCache(8_192));
     const begun = new Checkpoint(store, table);
     begun.advance();
@@ -54,6 +54,24 @@ describe('the cache of records', () => {
     store.commit(begun.changes, () => begun.finish());
     store.completeNext();
     expect([table.memtables.size, read()]).to.deep.equal([0, 'new']);
+  });
+
+  it('reads a long string once until it changes, and keeps the collections beside many such', () => {
+    const [table, cache] = [tableOf(partition(4), 5_000, false), new ReadCache(131_072)];
+    const last = NAMES.at(-1);
+    gets = 0;
+    for (const name of NAMES) for (let turn = 0; turn < 3; turn += 1) cache.read(counting, table, name);
+    expect(gets).to.equal(NAMES.length);
+    cache.read(counting, one, FIRST);
+    for (const name of NAMES.slice(1)) cache.read(store, table, name);
+    cache.read(counting, one, FIRST);
+    expect(gets).to.equal(NAMES.length + 1);
+    apply(table, entry(2, 1, 1, [put(last, 'new')]), cache);
+    const begun = new Checkpoint(store, table);
+    begun.advance();
+    store.commit(begun.changes, () => begun.finish());
+    store.completeNext();
+    expect(cache.read(store, table, last).value.toString()).to.equal('new');
   });
 
   it('gives nothing of another table, or of one that was wiped', () => {

@@ -365,12 +365,8 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
   ],
   'no backup on the first day, as a note': [{ status: { lastBackupAt: 0 } }, /^note backups: no backup/],
   'CROSSSLOT at several machines': [
-    {
-      a: errors('CROSSSLOT', 200),
-      b: errors('CROSSSLOT', 3),
-      events: [{ kind: 'cross-slot', brief: 'MSET of 10.0.0.9:4000' }],
-    },
-    /^warning crossslot: 203 commands were refused with CROSSSLOT, such as MSET of 10.0.0.9:4000 → .*\{tag\}/,
+    { a: errors('CROSSSLOT', 200), b: errors('CROSSSLOT', 3) },
+    /^warning crossslot: 203 commands were refused with CROSSSLOT → .*\{tag\}/,
   ],
   'unknown commands, and not again as ERR': [
     {

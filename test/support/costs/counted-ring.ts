@@ -2,7 +2,7 @@
  * A ring and its gateway in this process, from the bytes of commands to the bytes of replies. The placement is the real one, with
  * two replicas. Disks and links only count, unless they are given delays. Time passes only in `rest` and `loop`.
  */
-import { slaveId } from '../../../src/common/ids.ts';
+import { PAGES, slaveId } from '../../../src/common/ids.ts';
 import { invariant } from '../../../src/common/invariant.ts';
 import { instant, stamp } from '../../../src/common/time.ts';
 import { partitionOfKey } from '../../../src/common/slot.ts';
@@ -10,6 +10,10 @@ import { ownerOf, viewOf, type WireView } from '../../../src/common/view.ts';
 import { placementOf } from '../../../src/coordination/placement/placement.ts';
 import { ringOf } from '../../../src/coordination/placement/ring.ts';
 import { GatewayCommands } from '../../../src/gateway/commands/gateway-commands.ts';
+import { batchLinkOf, largeLinkOf, slaveOf } from '../../../src/gateway/state.ts';
+import { isOpen } from '../../../src/slave/replication/replica.ts';
+import { committedOf } from '../../../src/slave/serving/reads/scan.ts';
+import { replicasOf } from '../../../src/slave/state.ts';
 import * as gateway from '../../../src/gateway/gateway.ts';
 import { greetingOf } from '../../../src/gateway/greeting.ts';
 import { RequestParser } from '../../../src/redis/resp/request.ts';
@@ -38,8 +42,9 @@ const CLUSTER_ID = 'c'.repeat(32);
 const GATEWAY = { id: 'e'.repeat(32), start: 1 };
 const TOKENS = 32;
 const REST_STEP_MS = 10;
+const SAY_MS_MAX = 60_000;
 
-function ringViewOf(names: readonly string[], partitions: number): WireView {
+export function ringViewOf(names: readonly string[], partitions: number): WireView {
   const settings = { ...SETTINGS, partitions, tokens: TOKENS };
   const { slaves, ...view } = wireView(configuration(1, 'a'), settings);
   const recordOf = (name: string) => ({
@@ -59,6 +64,7 @@ class Wire {
   readonly #writer = new RespWriter();
   readonly #replies: { raw: Buffer | undefined }[] = [];
   readonly #dispatcher;
+  #unread = [];
   readonly connection;
 
   constructor(dispatcher, id?: number) {
@@ -87,11 +93,19 @@ class Wire {
     const input = { bytes, at: 0, end: bytes.length };
     plain?.plainCommands.take(this.connection, input);
     if (slave !== undefined) this.#sendInPlace(input, slave);
-    const requests = [];
     this.#parser.push(bytes.subarray(input.at));
     for (let next = this.#parser.next(); next !== undefined; next = this.#parser.next())
-      requests.push(next.request);
-    if (requests.length > 0) this.#dispatcher.commands(this.connection, requests);
+      this.#unread.push(next.request);
+    this.goOn();
+  }
+
+  /** Gives the dispatcher the commands that it has left while the connection was suspended. */
+  goOn(): void {
+    const { connection } = this;
+    if (this.#unread.length === 0 || !connection.isOpen) return;
+    const first = connection.nextReply;
+    this.#dispatcher.commands(connection, this.#unread);
+    this.#unread = connection.isOpen ? [] : this.#unread.slice(connection.nextReply - first);
   }
 
   #sendInPlace(input, slave: SlaveCommands): void {
@@ -100,6 +114,10 @@ class Wire {
     for (let count = 1; count > 0 && this.#replies.length === 0; connection.nextReply += count)
       count = slave.answerInPlace(connection, input, this.#writer.room());
     for (const raw of this.#writer.take()) this.#replies.push({ raw });
+  }
+
+  get hasReplies(): boolean {
+    return this.#replies.length > 0;
   }
 
   take(): readonly Buffer[] {
@@ -112,8 +130,8 @@ interface Slave {
   readonly bench: SlaveBench;
   readonly inputs: InputBatch;
   readonly commands: SlaveCommands;
-  /** The gateway's link. */
-  readonly wire: Wire;
+  /** The gateway's links, by name. */
+  readonly wires: ReadonlyMap<string, Wire>;
 }
 
 /** Each function draws a time in milliseconds. `client` is the time from a reply to the client's next command. */
@@ -142,7 +160,7 @@ export class CountedRing {
   /** By link or disk: the last events that were delayed together. */
   readonly #batches = new Map<string, { beganAt: number; endsAt: number; events: (() => void)[] }>();
 
-  constructor(size: number, partitions: number) {
+  constructor(size: number, partitions: number, pipelineOrder = 'connection') {
     const names = [...NAMES.slice(0, size)];
     const view = ringViewOf(names, partitions);
     const { requestTimeoutMs } = view.settings;
@@ -150,7 +168,7 @@ export class CountedRing {
     this.#state = gateway.init({ partitions, requestTimeoutMs, readFrom: 'owner', ...limits });
     this.#commands = new GatewayCommands(
       { changes: { name: 'gateway' }, feed: (input) => this.#feedGateway(input) },
-      { ...dispatcherOptionsOf(this.#clock), partitions, requestTimeoutMs, name: GATEWAY },
+      { ...dispatcherOptionsOf(this.#clock), partitions, requestTimeoutMs, name: GATEWAY, pipelineOrder },
     );
     this.#commands.view = viewOf(CLUSTER_ID, view);
     this.#feedGateway({ kind: 'view', view: this.#commands.view, unavailable: new Set() });
@@ -171,6 +189,23 @@ export class CountedRing {
     return this.#client.take();
   }
 
+  /** Like `run`, but lets time pass until all commands have their replies. */
+  say(commands: readonly (readonly string[])[]): readonly string[] {
+    const replies = [...this.run(Buffer.concat(commands.map(encodeCommand)))];
+    const deadline = this.#clock.time + SAY_MS_MAX;
+    while (replies.length < commands.length) {
+      invariant(this.#clock.time < deadline, 'every command gets a reply');
+      this.#client.goOn();
+      this.#advance();
+      replies.push(...this.#client.take());
+    }
+    return replies.map(String);
+  }
+
+  delay(delays: Delays): void {
+    this.#delays = delays;
+  }
+
   /** Lets the slaves do their background work for so long. */
   rest(ms: number): void {
     for (let left = ms; left > 0; left -= REST_STEP_MS) {
@@ -184,7 +219,7 @@ export class CountedRing {
    * `answered` gets its reply and latency.
    */
   loop({ clients, ms, delays, next, answered }): void {
-    this.#delays = delays;
+    this.delay(delays);
     const end = this.#clock.time + ms;
     const loops = Array.from({ length: clients }, (_, index) => ({
       index,
@@ -210,6 +245,14 @@ export class CountedRing {
           sendSoon(client);
         }
     }
+  }
+
+  /** The committed pages of large values, at their owners. */
+  get pages(): number {
+    const owned = [...this.#slaves.values()].flatMap(({ bench: { state } }) =>
+      replicasOf(state).flatMap((replica) => (isOpen(replica) ? [committedOf(state, replica)] : [])),
+    );
+    return owned.reduce((sum, committed) => sum + [...committed.entriesIn(PAGES, 0)].length, 0);
   }
 
   /** The owner of a key. */
@@ -270,41 +313,53 @@ export class CountedRing {
       now: () => instant(bench.now),
       wall: () => stamp(WALL_AT_START + bench.now),
       isAwake: () => true,
-      atTurnEnd,
+      atTurnEnd: (then) =>
+        atTurnEnd(() => {
+          then();
+          this.#reply(this.#slaves.get(bench.name));
+        }),
     };
     const options = { ...dispatcherOptionsOf(this.#clock), allowFlush: false, isAlone: () => false };
     const commands = new SlaveCommands(host, options);
-    const wire = new Wire(commands.dispatcher);
-    wire.send(encodeCommand(greetingOf(GATEWAY)));
-    invariant(wire.take().join('').startsWith('+'), 'a slave accepts the gateway');
-    this.#slaves.set(bench.name, { bench, inputs, commands, wire });
-    this.#feedGateway({ kind: 'link-opened', slave: bench.name });
+    const names = [bench.name, largeLinkOf(bench.name), batchLinkOf(bench.name)];
+    const wires = new Map(names.map((name, id) => [name, new Wire(commands.dispatcher, id + 1)]));
+    this.#slaves.set(bench.name, { bench, inputs, commands, wires });
+    for (const [name, wire] of wires) {
+      wire.send(encodeCommand(greetingOf(GATEWAY)));
+      invariant(wire.take().join('').startsWith('+'), 'a slave accepts the gateway');
+      this.#feedGateway({ kind: 'link-opened', slave: name });
+    }
   }
 
   #feedGateway(input): void {
     for (const effect of gateway.step(this.#state, Object.assign(input, { now: this.#clock.now() }))) {
       if (effect.kind === 'answer') this.#commands.answer(effect);
-      if (effect.kind === 'send') this.#forward(this.#slaves.get(effect.slave), Buffer.concat(effect.parts));
+      if (effect.kind === 'send') this.#forward(effect.slave, Buffer.concat(effect.parts));
     }
   }
 
-  #forward(slave: Slave, bytes: Buffer): void {
+  #forward(link: string, bytes: Buffer): void {
+    const slave = this.#slaves.get(slaveOf(link));
     this.sums.forwarded += bytes.length;
-    this.#delay('link', ['gateway', slave.bench.name], () => {
-      slave.wire.send(bytes, { slave: slave.commands });
+    this.#delay('link', ['gateway', link], () => {
+      slave.wires.get(link).send(bytes, { slave: slave.commands });
       this.#reply(slave);
     });
   }
 
-  #reply({ bench, wire }: Slave): void {
+  #reply({ wires }: Slave): void {
+    for (const [link, wire] of wires) if (wire.hasReplies) this.#replyOn(link, wire);
+  }
+
+  #replyOn(link: string, wire: Wire): void {
     const pieces = wire.take();
     if (pieces.length === 0) return;
     const replies = [];
     this.#scanner.push(Buffer.concat(pieces));
     for (let next = this.#scanner.next(); next !== undefined; next = this.#scanner.next())
       replies.push(next.raw);
-    this.#delay('link', [bench.name, 'gateway'], () =>
-      this.#feedGateway({ kind: 'replies', slave: bench.name, replies }),
+    this.#delay('link', [link, 'gateway'], () =>
+      this.#feedGateway({ kind: 'replies', slave: link, replies }),
     );
   }
 
@@ -313,6 +368,7 @@ export class CountedRing {
     const time = { now: instant(now), wall: stamp(WALL_AT_START + now) };
     for (const effect of step(state, Object.assign(input, time))) {
       if (effect.kind === 'answer') slave.commands.data.answer(effect.replies);
+      if (effect.kind === 'round') slave.commands.rounds.hear(effect.from, effect.bytes);
       if (effect.kind === 'send') this.#send(name, effect);
       if (effect.kind === 'commit') this.#commit(slave, effect);
     }

@@ -70,7 +70,6 @@ export class ServingScene {
       const effects = this.bench.effects.splice(0);
       for (const effect of effects) {
         if (effect.kind === 'answer') this.slave.data.answer(effect.replies);
-        if (effect.kind === 'paused') this.slave.snapshots.paused(effect.name, effect.why);
       }
       heard.push(...this.client.heard());
       isBusy = ended + effects.length > 0;

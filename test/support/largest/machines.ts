@@ -89,7 +89,7 @@ export class Machine {
   }
 
   #host(): GatewayHost {
-    const events = { changed: nothing, missed: nothing, wake: nothing, blockedKeys: () => [] };
+    const events = { changed: nothing, missed: nothing };
     return {
       changes: new ChangeFeed({ send: nothing, after: nothing }, events, 'gateway'),
       feed: nothing,

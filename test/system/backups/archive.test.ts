@@ -224,11 +224,12 @@ describeWith(redis8(), 'an archive in a directory', function (redis) {
   });
 });
 
-describeWith(redis8(), 'an archive of format 1', function (redis) {
+describeWith(redis8(), 'an archive of each format', function (redis) {
   this.timeout(60_000);
 
-  // Commit 84a97c79 wrote the second, with all types in its base backup and in its log.
-  for (const fixture of ['archive-1.tar.gz', 'archive-1-0.2.0.tar.gz'])
+  // Commit 84a97c79 wrote the second, with all types in its base backup and in its log. The third is of a ring
+  // with rounds and a flush.
+  for (const fixture of ['archive-1.tar.gz', 'archive-1-0.2.0.tar.gz', 'archive-2.tar.gz'])
     it(`gives what a backup of its last moment holds, with a key and without: ${fixture}`, async () => {
       const dir = mkdtempSync(join(tmpdir(), 'piazza-archive-'));
       await toolOutput('tar', ['-xzf', join(import.meta.dirname, '../../fixtures', fixture), '-C', dir]);

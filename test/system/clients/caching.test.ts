@@ -23,7 +23,9 @@ class Client {
   /** Sends these at once. Returns all that comes before the reply to a PING behind them, without lengths and channels. */
   async say(...lines: readonly string[]): Promise<string> {
     this.socket.write(Buffer.concat([...lines, 'PING end'].map((line) => encodeCommand(line.split(' ')))));
-    await until('it is answered', () => this.#text.includes(END), { now: () => this.#text });
+    await until('it is answered', () => this.#text.includes(END), {
+      now: () => `the socket is ${this.socket.readyState}; ${this.#text}`,
+    });
     const heard = this.#text.slice(0, this.#text.indexOf(END));
     this.#text = this.#text.slice(heard.length + END.length);
     return heard

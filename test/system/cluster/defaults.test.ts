@@ -17,8 +17,11 @@ describe('a ring with default settings', function () {
   let client: Redis;
   let before: ReturnType<typeof heldBy>;
 
+  /** A slave that registers after the first owners are chosen gets such copies, too. */
+  const fullSyncs = (): string[] => cluster.story.split('\n').filter((line) => /full (re)?sync/.test(line));
+
   /** Starts s2 again. Until it has all its replicas, the others must not be given any more. */
-  async function returnWithoutCopies(): Promise<void> {
+  async function returnWithoutCopies(fullSyncsBefore: readonly string[]): Promise<void> {
     const seen: Status[] = [];
     const starting = cluster.startSlave('s2');
     await cluster.reach('whole again', (status) => {
@@ -31,7 +34,7 @@ describe('a ring with default settings', function () {
     });
     await starting;
     for (const { s1, s3 } of seen.map(heldBy)) expect([s1, s3]).to.deep.equal([before['s1'], before['s3']]);
-    expect(cluster.story).not.to.match(/full (re)?sync/);
+    expect(fullSyncsBefore, cluster.story).to.include.members(fullSyncs());
   }
 
   beforeEach(async () => {
@@ -62,12 +65,13 @@ describe('a ring with default settings', function () {
       'counted',
       ({ slaves }) => slaves.reduce((sum, { own }) => sum + own.keys, 0) === 200,
     );
+    const fullSyncsBefore = fullSyncs();
     for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
       cluster.slave('s2').signal(signal);
       await cluster.slave('s2').ended;
       await cluster.reach('failed over', (status) => isDead(status) && heldBy(status)['s2'] === 0);
       await Promise.all(keys.map((key) => client.set(key, signal)));
-      await returnWithoutCopies();
+      await returnWithoutCopies(fullSyncsBefore);
     }
     expect(await client.mget(keys)).to.deep.equal(keys.map(() => 'SIGTERM'));
   });

@@ -127,6 +127,8 @@ const RINGS: readonly {
   slaves: number;
   partitions: number;
   database?: number;
+  /** Without order, a pipeline's commands go as those of separate clients do. */
+  isOrdered?: true;
   rows: Record<string, readonly number[]>;
 }[] = [
   {
@@ -167,14 +169,28 @@ const RINGS: readonly {
       [UPKEEP]: [2_300_291, 0, 33_184, 0, 64, 0],
     },
   },
+  {
+    slaves: 3,
+    partitions: 16,
+    isOrdered: true,
+    rows: {
+      'SET key:# VALUE': [32_500, 497, 393, 117, 0.417, 0.1875],
+      'GET key:#': [6_500, 0, 0, 42, 0, 0],
+      'SET {tag}:# VALUE': [9_400, 191, 97, 109, 0.042, 0.042],
+      'MSET key:# VALUE key:# VALUE': [49_500, 878, 675, 253, 0.417, 0.203],
+    },
+  },
 ];
 
 /** Of each command, on a new ring. */
 function measureRing(
-  { slaves, partitions, database = 0, rows }: (typeof RINGS)[number],
+  { slaves, partitions, database = 0, isOrdered, rows }: (typeof RINGS)[number],
   allocated: () => number,
 ) {
-  const [ring, random] = [new CountedRing(slaves, partitions), prng(1)];
+  const [ring, random] = [
+    new CountedRing(slaves, partitions, isOrdered ? 'connection' : 'partition'),
+    prng(1),
+  ];
   const number = (): string => `${below(random, 1_000)}`.padStart(12, '0');
   expect(ring.run(encodeCommand(['SELECT', `${database}`])).join('')).to.equal('+OK\r\n');
 
@@ -212,7 +228,7 @@ function measureRing(
 }
 
 for (const ring of RINGS)
-  describe(`what a command costs at the gateway of ${ring.slaves} slaves and ${ring.partitions} partitions, in database ${ring.database ?? 0}`, function () {
+  describe(`what a command costs at the gateway of ${ring.slaves} slaves and ${ring.partitions} partitions, in database ${ring.database ?? 0}${ring.isOrdered ? ', in order' : ''}`, function () {
     this.timeout(60_000);
     let passes: ReturnType<typeof measureRing>[];
 

@@ -107,21 +107,20 @@ describe('keys of several partitions at the gateway', function () {
         expect(await valueOf('b')).to.deep.equal(value);
       });
 
-  it('are named by the LIMIT of a command that would copy too much, which changes nothing', async () => {
+  it('may have values of many mebibytes, which are copied and renamed', async () => {
     const length = 17 << 20;
     await run(`SETRANGE a ${length - 1} x`, 'SET b old');
-    const [, , , exec, rename] = await connect().say(
-      'MULTI',
-      'SET c 1',
-      'COPY a b REPLACE',
-      'EXEC',
-      'RENAME a b',
-    );
-    for (const reply of [exec, rename]) expect(reply).to.match(/^-LIMIT more than 16 MiB .*"a".*\{tag\}/);
-    expect(await run('STRLEN a', 'MGET b c')).to.deep.equal([length, ['old', null]]);
+    const replies = await connect().say('MULTI', 'SET c 1', 'COPY a b REPLACE', 'EXEC', 'RENAME a c');
+    expect(replies.slice(3)).to.deep.equal(['*2 +OK :1', '+OK']);
+    expect(await run('EXISTS a', 'STRLEN b', 'STRLEN c', 'GETRANGE c -1 -1')).to.deep.equal([
+      0,
+      length,
+      length,
+      'x',
+    ]);
   });
 
-  it('may have a value above that limit which stays in its partition', async () => {
+  it('may have a large value which stays in its partition', async () => {
     await run(`SETRANGE b ${17 << 20} x`, 'SET a tail');
     const script = "return redis.call('APPEND', KEYS[2], redis.call('GETDEL', KEYS[1]))";
     expect(await redis.eval(script, 2, 'a', 'b')).to.equal((17 << 20) + 5);
@@ -259,6 +258,45 @@ describe('keys of several partitions at the gateway', function () {
       await run('MSETNX a 1 b 2');
       for (const key of ['a', 'b']) await talk.hears(`invalidate *1 $1 ${key}`);
     });
+
+  /** A client that has cached `b` and `c`, and is blocked in this command. */
+  async function blockedCache(tracking: string, line: string): Promise<Conversation> {
+    const talk = connect();
+    const [, id] = await talk.say('HELLO 3', 'CLIENT ID', tracking, 'EXISTS b c');
+    talk.heard.length = 0;
+    void talk.say(line);
+    await until('it is blocked', async () =>
+      /flags=\w*b/.test(String(await run(`CLIENT LIST ID ${id.slice(1)}`))),
+    );
+    return talk;
+  }
+
+  it("are invalidated while their client is blocked, but behind its reply for that command's own write", async () => {
+    const talk = await blockedCache('CLIENT TRACKING ON', 'BLMOVE a b LEFT LEFT 0');
+    await run('SET c 1');
+    await talk.hears('invalidate *1 $1 c');
+    await run('RPUSH a job');
+    await talk.hears('invalidate *1 $1 b');
+    expect(talk.heard.slice(1)).to.deep.equal(['$3 job', '>2 $10 invalidate *1 $1 b']);
+  });
+
+  it('are not invalidated by a blocking command of a client with NOLOOP', async () => {
+    const talk = await blockedCache('CLIENT TRACKING ON NOLOOP', 'BLMOVE a b LEFT LEFT 0');
+    await run('RPUSH a job');
+    await talk.hears('job');
+    await talk.say('PING');
+    expect(talk.heard).to.deep.equal(['$3 job', '+PONG']);
+  });
+
+  it('are tracked by a blocking XREAD, which leaves the rest of the cache alone', async () => {
+    const talk = await blockedCache('CLIENT TRACKING ON', 'XREAD BLOCK 0 STREAMS a b 0 0');
+    await run('XADD a 1-1 f job');
+    await talk.hears('job');
+    await talk.say('PING');
+    expect(talk.heard.splice(0)).not.to.include('>2 $10 invalidate _');
+    await run('XADD a 1-2 f next', 'SET c 1');
+    for (const key of ['a', 'c']) await talk.hears(`invalidate *1 $1 ${key}`);
+  });
 
   it('let a script publish once, although it runs again for each key that it finds', async () => {
     const talk = connect();

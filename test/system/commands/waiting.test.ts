@@ -4,6 +4,7 @@ import { createConnection } from 'node:net';
 import { expect } from 'chai';
 import { Cluster, Redis } from 'ioredis';
 
+import { CLAIM_MS_MAX } from '../../../src/slave/owner-state/claim.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { pause, until } from '../../support/processes/program.ts';
 import { PATIENT } from '../../support/processes/shared-cluster.ts';
@@ -84,6 +85,34 @@ describe('clients that wait for an element', function () {
       '*2\r\n$4\r\nlast\r\n$1\r\na\r\n+PONG\r\n',
     );
     expect(await heardBy('BLPOP last 0\r\nPING\r\n', true)).to.equal('');
+  });
+
+  it('get what is there in several partitions although they end their side of the connection', async () => {
+    await redis.rpush('low', 'a');
+    expect(await heardBy('BLPOP high low 0\r\n', true)).to.equal('*2\r\n$3\r\nlow\r\n$1\r\na\r\n');
+    expect(await heardBy('BLPOP high low 0\r\n', true)).to.equal('');
+  });
+
+  it('are served in their turn and before a later pop, also if they block on several partitions', async () => {
+    // A busy machine may outlast the claims (Y10). The pop must then have waited for them, and the test begins anew.
+    for (let tries = 1; ; tries += 1) {
+      const popping: Promise<unknown>[] = [];
+      for (const keys of [['high', 'low'], ['low'], ['low', 'high']]) {
+        popping.push(connect().blpop(...keys, 10));
+        await waiting(popping.length);
+        // The count includes a client whose wait is still on its way to the owner.
+        await redis.set('low', '', 'XX');
+      }
+      const began = performance.now();
+      const [[, length], [, popped]] = await redis.pipeline().rpush('low', 1, 2, 3).rpop('low').exec();
+      expect(length).to.equal(3);
+      if (popped === null)
+        return expect(await Promise.all(popping)).to.deep.equal(['1', '2', '3'].map((job) => ['low', job]));
+      expect(performance.now() - began, 'the wait of the pop').to.be.at.least(CLAIM_MS_MAX);
+      expect(tries, 'the number of tries').to.be.below(20);
+      await redis.rpush('low', 4);
+      await Promise.all(popping);
+    }
   });
 
   it('are closed at once by CLIENT KILL and ACL DELUSER, and take nothing', async () => {

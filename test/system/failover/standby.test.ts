@@ -49,13 +49,9 @@ describe('a cluster with a coordination server that stands by', function () {
     const addresses = [cluster.ports.port, port].map((each) => `${HOST}:${each}`);
     const client = await PiazzaClient.connect({ addresses, timeoutMs: 20_000 });
     redis = new Redis({ host: HOST, port });
-    // It is ready before it has heard the leader, and would tell of an earlier error only a minute later.
+    // It is ready before it has heard the leader.
     await until('served by the standby', async () => (await redis.exists('a')) === 0);
     expect(await redis.mset('a', 1, 'b', 2)).to.equal('OK');
-    await redis.call('PIAZZA', 'TRACE', 'DEL', 'a', 'b').catch(() => undefined);
-    await until('told of the CROSSSLOT at the standby', async () =>
-      (await client.events()).some(({ text }) => text.startsWith('CROSSSLOT: DEL of default')),
-    );
     redis.disconnect();
     const counts = [0, 0, 0, 0, 0, 0, 0, 0];
     let isOver = false;

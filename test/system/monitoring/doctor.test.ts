@@ -117,7 +117,6 @@ describe('the doctor', function () {
       await drop(`-p tcp --syn -d ${c.host} --dport ${c.port + distance}`);
     withClock('b', 60);
     disks[2].fill(100);
-    await run('redis-cli', ...first(), 'piazza', 'trace', 'del', 'a', 'b');
     await run('redis-cli', ...first(), 'cf.count', 'filter', 'item');
     await run('redis-cli', ...first(), '-r', '100', 'lpush', 'a', '1');
     const slowly = changingFlushes([join(b.dir, 'piazza-server/slave')], 'delay_enter=250000');
@@ -131,7 +130,6 @@ describe('the doctor', function () {
       /^warning clocks: the clock of machine 127.0.0.3:1379 is 1 min 0 s ahead/,
       /^warning disk: the disk of machine 127.0.0.4:1379 has only/,
       /^warning fsync: .* at machine 127.0.0.3:1379/,
-      /^warning crossslot: 1 command was refused with CROSSSLOT, such as DEL/i,
       /^warning unknown-commands: .*cf.count \(1\)/,
       /^warning errors: clients got WRONGTYPE 100 times/,
     );

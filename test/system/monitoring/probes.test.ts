@@ -47,25 +47,15 @@ describe('three machines with a ring', () => {
     expect(text.match(/^[\d.:]+ +(leads|standby) +\S+ alive$/gm)).to.have.length(3);
   });
 
-  it('take keys of several partitions, and have an event for a CROSSSLOT, whichever machine a client uses', async () => {
+  it('take keys of several partitions, whichever machine a client uses', async () => {
     const clients = servers.map(
       ({ host, port }, at) => new Redis({ host, port, connectionName: `app-${at}` }),
     );
     await clients[0].mset('a', 1, 'b', 2);
     await clients[1].multi().set('a', 1).incr('b').exec();
     expect(await clients[2].eval("return redis.call('get', 'b')", 1, 'a')).to.equal('3');
-    // A command that is split has no single trace.
-    await Promise.allSettled(clients.map((client) => client.call('PIAZZA', 'TRACE', 'DEL', 'a', 'b')));
-    let told: readonly string[] = [];
-    await until('three events', async () => {
-      told = String(await clients[0].call('PIAZZA', 'EVENTS')).match(/(?<=CROSSSLOT: ).*?\)/g) ?? [];
-      return told.length === 3;
-    }).finally(() => clients.forEach((client) => client.disconnect()));
-    expect(told.map((text) => text.replace(/ at \S+/, ''))).to.have.members([
-      'DEL of default (app-0)',
-      'DEL of default (app-1)',
-      'DEL of default (app-2)',
-    ]);
+    expect(await clients[0].call('PIAZZA', 'TRACE', 'DEL', 'a', 'b')).to.have.property('0', 2);
+    for (const client of clients) client.disconnect();
   });
 
   it('are found by piazza-client if nobody listens at its first port', async () => {
@@ -90,6 +80,8 @@ describe('three machines with a ring', () => {
       [200, 200],
     ]);
     await untilSafe(standbys[0]);
+    // The probes have a thread of their own. The main one drops the connections that it finds when it wakes.
+    await statusAt(standbys[0]);
   });
 
   it('let the machine of the leader restart without an error at the others', async () => {

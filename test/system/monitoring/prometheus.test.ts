@@ -177,12 +177,12 @@ describe('a ring that Prometheus watches', function () {
       (await fetch(`http://${HOST}:${cluster.ports.httpPort}/metrics`)).text();
     const redis = new Redis({ host: HOST, port: cluster.ports.port });
     await write(redis);
-    await redis.call('PIAZZA', 'TRACE', 'DEL', 'a', 'b').catch(() => undefined);
+    await redis.evalsha('0'.repeat(40), 0).catch(() => undefined);
     redis.disconnect();
     await until('counted', async () => (await metrics()).includes(`piazza_keys ${KEYS}\n`));
     const page = await metrics();
     await checkMetrics(page);
-    expect(page).to.include('piazza_error_replies_total{code="CROSSSLOT"} 1\n');
+    expect(page).to.include('piazza_error_replies_total{code="NOSCRIPT"} 1\n');
     expect(page.match(/^piazza_disk_free_bytes\S*/gm)).to.have.lengthOf(4);
     await cluster.slave('s1').kill();
     await until('gone', async () => !(await metrics()).includes('piazza_disk_free_bytes{slave="s1"}'));

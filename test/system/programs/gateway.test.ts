@@ -68,7 +68,6 @@ class FakeSlave {
     const [name = '', first = ''] = args;
     this.heard.push(args.join(' '));
     if (name === 'PIAZZA') return this.#piazza(first, args.slice(2));
-    if (name === 'DBSIZE') return this.keys.size;
     const place = `${partitionOf(slotOf(first), PARTITIONS)}`;
     if (this.refusing !== undefined) this.#latched.add(place);
     if (this.#latched.has(place)) return new Failure(this.refusing ?? 'TRYAGAIN behind a refusal');
@@ -150,6 +149,8 @@ describe('gateway, over sockets', () => {
       peerPort: 1,
       settings: { ...settings, partitions: PARTITIONS, requestTimeoutMs: REQUEST_TIMEOUT_MS },
       readFrom: 'owner',
+      // Fake slaves conduct no rounds.
+      pipelineOrder: 'partition',
       allowFlush: false,
       version: '0.0.0',
       configuration: new Settings(),
@@ -176,9 +177,9 @@ describe('gateway, over sockets', () => {
     await Promise.all(names.map((name) => client.set(name, `value of ${name}`)));
     const values = await Promise.all(names.map((name) => client.get(name)));
     expect(values).to.deep.equal(names.map((name) => `value of ${name}`));
-    expect(await client.dbsize()).to.equal(500);
+    expect(s1.keys.size + s2.keys.size).to.equal(500);
     expect(s1.keys.size).to.be.within(100, 400);
-    expect(await client.del(...names, 'absent')).to.equal(500);
+    expect(await Promise.all(names.map((name) => client.del(name)))).to.deep.equal(names.map(() => 1));
     expect(await client.get('key:1')).to.equal(null);
     expect(gateway.counters).to.deep.include({ waiting: 0, inFlight: 0, clients: 1 });
   });
@@ -196,7 +197,6 @@ describe('gateway, over sockets', () => {
     const results = await client.pipeline().set('a', '1').ping().get('a').call('PIAZZA', 'STATUS').exec();
     expect(results?.map(([, reply]) => reply)).to.deep.equal(['OK', 'PONG', '1', '{"state":"healthy"}']);
     expect(await client.call('PIAZZA', 'NONSENSE').catch(String)).to.match(/unknown subcommand 'NONSENSE'/);
-    expect(await client.call('PIAZZA', 'TRACE', 'DEL', 'a', 'b').catch(String)).to.match(/CROSSSLOT/);
     expect(await client.call('CLUSTER', 'NODES')).to.match(/myself,master/);
     expect(await client.info()).to.match(/cluster_enabled:1/);
   });

@@ -167,7 +167,7 @@ export const ROUTES: ReadonlyMap<string, GuardName> = new Map([
  */
 export const SUBCOMMANDS: ReadonlyMap<string, readonly [gateway: string, slave?: string]> = new Map([
   ...each<[string]>('status events', ['NOAUTH NOPERM in in']),
-  ...each<[string]>('where ring keyrange keyrange_read scan', ['NOAUTH NOPERM NOPERM in']),
+  ...each<[string]>('where ring keyrange keyrange_read scan cut', ['NOAUTH NOPERM NOPERM in']),
   ...each<[string]>('keyspace', ['NOAUTH in NOPERM in']),
   ...each<[string]>('drain forget veto forfeit rescue upgrade', ['NOAUTH NOPERM NOPERM in']),
   ...each<[string, string]>('snapshot archive move apply', [
@@ -179,11 +179,13 @@ export const SUBCOMMANDS: ReadonlyMap<string, readonly [gateway: string, slave?:
   ...each<[string]>('help', ['NOAUTH in in in']),
   ...each<[string]>('gateway reader mesh', ['internal internal internal internal']),
   ...each<[string]>(
-    'resume again heard transact steps watch three as at script part scanpart keyspart cursorpart seriespart databases flush blocked changes',
+    'resume again heard transact batch written watch three as at script part scanpart keyspart cursorpart databases flush changes',
     ['NOAUTH NOPERM NOPERM internal'],
   ),
-  ...each<[string]>('unwatch block unblock delivered unblockall served', ['NOAUTH NOPERM NOPERM internal']),
-  ...each<[string]>('indexes dictionary searchpart droppart flushindexes', ['NOAUTH NOPERM NOPERM internal']),
+  ...each<[string]>('unwatch block await unblock delivered unblockall served', [
+    'NOAUTH NOPERM NOPERM internal',
+  ]),
+  ...each<[string]>('indexes dictionary searchpart droppart', ['NOAUTH NOPERM NOPERM internal']),
   // It comes last, since it would keep the others from raising the rights.
   ...each<[string]>('visitor', ['in in in in']),
 ]);

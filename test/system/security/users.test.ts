@@ -136,12 +136,16 @@ describe('a cluster with passwords', function () {
       const [name = '', ...args] = command.split(' ');
       // Both leave in one packet, so the command has begun when the PING is answered.
       user.stream.cork();
-      const [begun, ended] = [user.ping(), user.call(name, ...args)];
+      const [begun, ended] = [user.ping(), user.call(name, ...args).catch(String)];
       user.stream.uncork();
       await begun;
       // A busy machine may not confirm in time, and says so.
       await until('it is deleted', async () => (await errorOf(admin.call('ACL', 'DELUSER', 'gone'))) === '');
-      expect(await Promise.race([ended, witness.ping()])).to.deep.equal(name === 'KEYS' ? [] : 'OK');
+      const end = await Promise.race([ended, witness.ping()]);
+      // The deletion can overtake a command that still waits for its round.
+      const isRefused = end === 'ReplyError: NOPERM there is no such user any more';
+      if (isRefused) expect(await admin.dbsize()).to.equal(5_000);
+      else expect(end).to.deep.equal(name === 'KEYS' ? [] : 'OK');
     });
 
   it('replaces the password without an error at any client', async () => {

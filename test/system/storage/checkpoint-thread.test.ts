@@ -174,7 +174,11 @@ describe('a checkpoint in the thread of the store', () => {
     it(`changes no page of a backup that is under way, even if that is asked for again: ${how}`, async () => {
       open(options);
       await fill('first');
-      const snapshot = new StoredSnapshot(store.tables, [{ replica: { partition: P, table } }]);
+      const { tables } = store;
+      const longSnapshot = tables.longSnapshot.bind(tables);
+      let moving: MovingSnapshot;
+      tables.longSnapshot = (isNeeded) => (moving = longSnapshot(isNeeded) as MovingSnapshot);
+      const snapshot = new StoredSnapshot(tables, [{ partition: P, table }]);
       const pageAt = (database: number, after: Key | undefined): Reply =>
         snapshot.pageOf(
           { partition: P, database, time: timeOf(stamp(0), stamp(0)) },
@@ -186,7 +190,7 @@ describe('a checkpoint in the thread of the store', () => {
         do {
           const page = pageAt(database, after) as [Buffer | undefined, Reply[]];
           await fill(`later ${values.length}`);
-          await (snapshot.store as MovingSnapshot).settled;
+          await moving.settled;
           expect(pageAt(database, after)).to.deep.equal(page);
           values.push(...page[1].filter((_, at) => at % 3 === 1).map(String));
           after = page[0] && key(page[0]);

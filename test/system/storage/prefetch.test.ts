@@ -16,7 +16,9 @@ const TMPFS = 0x01_02_19_94;
 const nameAt = (index: number): string => `k${`${index}`.padStart(6, '0')}`;
 const textAt = (index: number): string => `${index}`.padEnd(index % 1_000 === 0 ? 300_000 : 500, 'v');
 
-describe('a store that is not in memory', () => {
+describe('a store that is not in memory', function () {
+  // The system may evict a page again before a test has looked at it.
+  this.retries(2);
   let dir: string;
   let store: DiskStore | undefined;
 

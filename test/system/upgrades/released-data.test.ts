@@ -21,6 +21,7 @@
  *     format-17   commit 92827841: `format-16-0.4.0` with a `redis.conf`, saved users, and a later change that is not saved
  *     format-18   commit f0e5e49f: a ring with slot rules, and with locks, decisions and a bar of transactions
  *     format-19   commit cf64753f: one `piazza-server` with Bloom filters, time series with rules, and vector sets
+ *     format-21   commit 9f92f078: `format-18` with a ledger, an answer, and the seals of decided and undecided rounds
  *
  * Commit dcd115b2 has format 8, too:
  *
@@ -54,7 +55,7 @@ import { Program, until } from '../../support/processes/program.ts';
 import { describeWith, redis7, startServer } from '../../support/processes/real-redis.ts';
 import { toolOutput } from '../../support/processes/tools.ts';
 import { releasedScene } from './released-scene.ts';
-import { checkOpenTransactions, checkSlotRules } from './released-ring.ts';
+import { checkOpenRounds, checkOpenTransactions, checkSlotRules } from './released-ring.ts';
 import { checkIndexes, checkIndexOrder, INDEXED } from './released-indexes.ts';
 import {
   checkBloomFilters,
@@ -374,6 +375,7 @@ const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)
   'format-18.tar.gz': [checkOpenTransactions, checkSlotRules],
   'format-19.tar.gz': [checkBloomFilters, checkTimeSeries, checkVectorSets],
   'format-19-ring.tar.gz': [checkTextOptions, checkSuggestions],
+  'format-21.tar.gz': [checkOpenRounds, checkOpenTransactions, checkSlotRules],
   'format-11-0.2.0.tar.gz': [
     checkPatched,
     checkLevel5,

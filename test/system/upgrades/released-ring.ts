@@ -1,4 +1,4 @@
-/** The slot rules and the open transactions in the directories of `released-data.test.ts`. */
+/** The slot rules, open transactions and open rounds in the directories of `released-data.test.ts`. */
 import { expect } from 'chai';
 import type { Redis } from 'ioredis';
 
@@ -25,4 +25,20 @@ export async function checkOpenTransactions(redis: Redis): Promise<void> {
   expect(await redis.mget('payer', 'payee', 'undecided')).to.deep.equal(['70', '130', '100']);
   expect(await redis.lrange('source', 0, -1)).to.deep.equal(['a']);
   expect(await redis.lrange('target', 0, -1)).to.deep.equal(['b', 'c']);
+}
+
+/**
+ * Two rounds were decided, but not finished: one with a RENAME of a list on pages, an LMOVE and a DEL, and a later one
+ * with a transfer. An MSET of `one` and `other` had only its seals. The last write looks up the gateway's stored answer.
+ */
+export async function checkOpenRounds(redis: Redis): Promise<void> {
+  await redis.select(5);
+  expect(await redis.mget('payer', 'payee', 'one', 'other')).to.deep.equal(['70', '130', '100', '100']);
+  expect(await redis.pexpiretime('payee')).to.equal(4_102_444_800_000);
+  expect(await redis.exists('long', 'gone')).to.equal(0);
+  const jobs = Array.from({ length: 3_000 }, (_, index) => `job ${index}`);
+  expect(await redis.lrange('renamed', 0, -1)).to.deep.equal(jobs);
+  expect(await redis.lrange('source', 0, -1)).to.deep.equal(['a']);
+  expect(await redis.lrange('target', 0, -1)).to.deep.equal(['b', 'c']);
+  expect(await redis.del('one', 'other', 'done', 'too')).to.equal(4);
 }

@@ -14,8 +14,6 @@ import {
   WRITTEN_BYTES_MAX,
 } from '../../../src/common/limits.ts';
 import { scaledToAmpleMemory, scaledToMemory } from '../../../src/common/memory/limits.ts';
-import { DISCOVERIES_MAX } from '../../../src/gateway/transactions/setbacks.ts';
-import { REPLY_COPIES } from '../../../src/gateway/transactions/txn.ts';
 import { PATTERN_BYTES_MAX, WILD_PLACES_MAX } from '../../../src/redis/commands/pattern-limits.ts';
 import { REPEATED_MAX } from '../../../src/redis/datatypes/random-choice.ts';
 import { NAME_BYTES_MAX } from '../../../src/redis/datatypes/stream/layout.ts';
@@ -31,11 +29,11 @@ import { LOADED_BYTES_MAX } from '../../../src/redis/frontend/scripting/script-c
 import { BYTES_MAX as ASSEMBLED_BYTES_MAX } from '../../../src/redis/frontend/session/reply-assembly.ts';
 import { watchedBytesMax, watchWeightOf } from '../../../src/redis/frontend/transactions/client-watches.ts';
 import { TRANSACTION_LIMITS } from '../../../src/redis/frontend/transactions/transaction.ts';
-import { COPIES_BYTES_MAX } from '../../../src/redis/keyspace/locks/steps.ts';
 import { ELEMENT_BYTES, replyBytesMax } from '../../../src/redis/keyspace/result-budget.ts';
 import { LOG_BYTES_MAX } from '../../../src/redis/lua/libraries/redis-library.ts';
 import { TEXT_BYTES_MAX } from '../../../src/redis/lua/script.ts';
 import { REPLY_BYTES_MAX } from '../../../src/redis/resp/scanner.ts';
+import { ROUND_MS_MAX } from '../../../src/slave/serving/conductor/calls.ts';
 import { CACHED_BYTES_MAX } from '../../../src/slave/serving/writes/reply-cache-admission.ts';
 import { count, ERROR, LIMIT, type Limits, seconds, size } from './table.ts';
 
@@ -133,21 +131,8 @@ export const scriptLimits: Limits = () => [
   ],
 ];
 
-export const crossPartitionLimits: Limits = ({ usable }) => [
-  [
-    'The values that are copied between partitions',
-    size(COPIES_BYTES_MAX),
-    `${LIMIT}, which names the keys; give them one \`{tag}\``,
-  ],
-  ['What a transaction writes and returns in each partition', size(VALUE_BYTES_MAX), LIMIT],
-  [
-    'The replies of all partitions together',
-    size(usable.bytes / REPLY_COPIES),
-    `${LIMIT}; the limit grows with the gateway's memory`,
-  ],
-  [
-    'The restarts of a script that finds undeclared keys',
-    count(DISCOVERIES_MAX),
-    `${LIMIT}; pass the keys in \`KEYS\``,
-  ],
+export const crossPartitionLimits: Limits = () => [
+  ['What it changes in each partition', size(VALUE_BYTES_MAX), LIMIT],
+  ['Its reply, if it may write', size(VALUE_BYTES_MAX), LIMIT],
+  ['Its time, including the waits for keys of other slaves', seconds(ROUND_MS_MAX), LIMIT],
 ];

@@ -181,6 +181,16 @@ describe('a collection that is too large for one write', () => {
       expect(slotThere(keyBeside(Buffer.from(name), 'id', slotThere).toString())).to.equal(slotThere(name));
   });
 
+  it('gets its temporary name without a search', () => {
+    let tries = 0;
+    const slotThere = (name: string) => {
+      tries += 1;
+      return slotOf(name);
+    };
+    for (const name of ['jobs', '{user:1}:jobs']) keyBeside(Buffer.from(name), 'id', slotThere);
+    expect(tries).to.equal(4);
+  });
+
   it('is put together in the same slot, under a name that is not too long', () => {
     const name = fc.stringMatching(/^[a-c{}]{0,12}$/);
     const long = fc

@@ -38,7 +38,7 @@ export function childArguments({
     ...fileArguments('--tls-cert', tlsCert),
     ...fileArguments('--tls-key', tlsKey),
     ...fileArguments('--tls-client-ca', tlsClientCa),
-    ...(pipelineOrder === 'connection' ? ['--pipeline-order', pipelineOrder] : []),
+    ...(pipelineOrder === 'partition' ? ['--pipeline-order', pipelineOrder] : []),
     ...(translateScripts === 'no' ? ['--translate-scripts', translateScripts] : []),
     '--tls-only',
     tlsOnly,

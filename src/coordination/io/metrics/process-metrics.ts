@@ -3,6 +3,7 @@
  * HTTP port, so the leader exports the values that the slave reports, under the same metric names.
  */
 import type { Usage } from '../../../common/message/usage.ts';
+import { causeOf } from '../../../common/text/round-time.ts';
 import type { Metric, Series, Table } from './registry.ts';
 
 export interface Process {
@@ -26,6 +27,11 @@ function errorsOf({ slave, usage }: Process): readonly Series[] {
   const counts = new Map(ALERTED_CODES.map((code) => [code, 0]));
   for (const { name, count } of usage.errors) counts.set(name, (counts.get(name) ?? 0) + count);
   return Array.from(counts, ([code, count]) => [{ slave, code }, count]);
+}
+
+function slowestRoundOf({ slave, usage }: Process): readonly Series[] {
+  const slowest = usage.rounds?.slowest;
+  return slowest === undefined ? [] : [[{ slave, cause: causeOf(slowest) }, slowest.ms / 1_000]];
 }
 
 export const processTable: Table<readonly Process[]> = {
@@ -82,38 +88,53 @@ export const processTable: Table<readonly Process[]> = {
   },
   transactions_committed_total: {
     kind: 'counter',
-    help: 'Cross-partition transactions that this gateway has committed',
+    help: 'Commands and transactions that this gateway has had committed in rounds',
     read: each(({ transactions }) => transactions?.committed),
   },
   transactions_read_total: {
     kind: 'counter',
-    help: 'Cross-partition reads that this gateway has answered without locks',
+    help: 'Reads over several partitions, alone or in a pipeline, that this gateway has answered',
     read: each(({ transactions }) => transactions?.read),
-  },
-  transactions_recovered_total: {
-    kind: 'counter',
-    help: 'Cross-partition transactions whose old locks this gateway has ended',
-    read: each(({ transactions }) => transactions?.recovered),
   },
   transaction_conflicts_total: {
     kind: 'counter',
-    help: 'Attempts at cross-partition transactions that met a lock or a concurrent write',
+    help: 'Times that reads over several partitions met a concurrent write, and were repeated in a round',
     read: each(({ transactions }) => transactions?.conflicts),
   },
-  transaction_copied_bytes_total: {
+  rounds_total: {
     kind: 'counter',
-    help: 'Size of the values that transactions have copied between partitions',
-    read: each(({ transactions }) => transactions?.copiedBytes),
+    help: 'Rounds that this slave has completed as the owner of partition 0',
+    read: each(({ rounds }) => rounds?.completed),
+  },
+  rounds_abandoned_total: {
+    kind: 'counter',
+    help: 'Rounds that this slave has given up, because of a silent slave or a limit',
+    read: each(({ rounds }) => rounds?.abandoned),
+  },
+  round_jobs_total: {
+    kind: 'counter',
+    help: 'Pipelines, transactions and single commands in the completed rounds',
+    read: each(({ rounds }) => rounds?.jobs),
+  },
+  round_age_seconds: {
+    kind: 'gauge',
+    help: 'Age of the running round, with its abandoned tries; 0 if there is none',
+    read: each(({ rounds }) => rounds && (rounds.running?.ms ?? 0) / 1_000),
+  },
+  slowest_round_seconds: {
+    kind: 'gauge',
+    help: 'Time of the slowest round of the last ten minutes, if it was slow; the label names what held it up',
+    read: (processes) => processes.flatMap(slowestRoundOf),
   },
   old_locks: {
     kind: 'gauge',
-    help: 'Locks of cross-partition transactions that have outlived their time, at their owner',
-    read: each(({ locks }) => locks?.old),
+    help: 'Seals of rounds that have lasted for a second, at their owner',
+    read: each(({ seals }) => seals?.old),
   },
   old_lock_age_seconds: {
     kind: 'gauge',
-    help: 'Age of the oldest lock that has outlived its time; 0 if there is none',
-    read: each(({ locks }) => locks && locks.oldestMs / 1_000),
+    help: 'Age of the oldest seal that has lasted for a second; 0 if there is none',
+    read: each(({ seals }) => seals && seals.oldestMs / 1_000),
   },
   write_duration_seconds: {
     kind: 'histogram',

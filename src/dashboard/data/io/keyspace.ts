@@ -36,7 +36,8 @@ export interface FoundKeys {
   readonly cursor: string | undefined;
 }
 
-export async function findKeys(database: number, pattern: string, from = '0'): Promise<FoundKeys> {
+/** `name`: a key that matches the pattern. If it exists, it is found also where the scan stops before it. */
+export async function findKeys(database: number, pattern: string, from = '0', name = ''): Promise<FoundKeys> {
   const keys = new Set<string>();
   let cursor = from;
   for (let looked = 0; looked < LOOKED_AT; looked += PER_SCAN) {
@@ -47,6 +48,7 @@ export async function findKeys(database: number, pattern: string, from = '0'): P
     cursor = argOf(next);
     if (cursor === '0') return { keys: [...keys], cursor: undefined };
   }
+  if (name !== '' && (await run([['EXISTS', name]], { database }))[0] === 1) keys.add(name);
   return { keys: [...keys], cursor };
 }
 

@@ -58,7 +58,7 @@ export function KeyList(props: KeyListProps) {
   const [{ typed, pattern, prefix }, search] = useState(searchFor(''));
   const onFolder = (name: string): void =>
     search({ typed: shownText(name), pattern: prefixPattern(name), prefix: name });
-  const { found, error, more } = useKeys(database, pattern, listings);
+  const { found, error, more } = useKeys(database, { typed, pattern, prefix }, listings);
   const level = useMemo(
     () => (prefix === undefined ? flatLevel(found?.keys ?? []) : levelOf(found?.keys ?? [], prefix)),
     [found, prefix],
@@ -106,7 +106,7 @@ interface Keyspace {
 /** Lists keys when the user stops typing, and after each change. Retries while the cluster answers with an error. */
 function useKeys(
   database: number,
-  pattern: string,
+  { typed, pattern, prefix }: Search,
   listings: number,
 ): Keyspace & { readonly more: () => void } {
   const question = `${database} ${pattern}`;
@@ -119,7 +119,7 @@ function useKeys(
     const before = further === known.found ? further : undefined;
     const look = async (): Promise<void> => {
       try {
-        const { keys, cursor } = await findKeys(database, pattern, before?.cursor);
+        const { keys, cursor } = await findKeys(database, pattern, before?.cursor, prefix);
         if (isWanted)
           set({ question, found: { keys: [...new Set([...(before?.keys ?? []), ...keys])], cursor } });
       } catch (thrown) {
@@ -129,12 +129,12 @@ function useKeys(
         if (!error.startsWith('NOPERM ')) timer = setTimeout(() => void look(), AGAIN_MS);
       }
     };
-    timer = setTimeout(() => void look(), TYPING_MS);
+    timer = setTimeout(() => void look(), typed === '' ? 0 : TYPING_MS);
     return () => {
       isWanted = false;
       clearTimeout(timer);
     };
-  }, [question, listings, further]);
+  }, [question, prefix, listings, further]);
   return { ...known, more: () => goOn(known.found) };
 }
 

@@ -25,7 +25,7 @@ export interface ReportProps {
 function Report({ page, scene, status, isOneList }: ReportProps) {
   if (page === 'clients') return <Clients isOneList={isOneList} />;
   if (page === 'hotkeys') return <HotKeys scene={scene} isOneList={isOneList} />;
-  return page === 'search' ? <Indexes status={status} /> : <SlowLog isOneList={isOneList} />;
+  return page === 'search' ? <Indexes status={status} /> : <SlowLog isOneList={isOneList} status={status} />;
 }
 
 export const show = (place: Element, props: ReportProps): void => render(<Report {...props} />, place);

@@ -7,11 +7,9 @@
  *
  * In transactions and scripts they do not block.
  */
-import { keyBytes } from '../../../common/ids.ts';
 import { Failure, isList, type Reply } from '../../../common/reply.ts';
 import { stamp } from '../../../common/time.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import { isWrongType } from '../../resp/errors.ts';
 import { type EventNamer, type Row, write } from '../../datatypes/row.ts';
 import { WriteSet, type Write } from '../../keyspace/write-set.ts';
 import { nowhere } from '../empty-view.ts';
@@ -41,18 +39,11 @@ interface Syntax {
   readonly timeoutAt: number;
   /** Whether the reply is flattened from `[key, [element]]` to `[key, element]`. */
   readonly isFlat: boolean;
-  readonly rule: Pick<BlockingRule, 'keys' | 'retry' | 'probe' | 'onWrongType'>;
+  readonly rule: Pick<BlockingRule, 'keys' | 'part'>;
 }
 
-const ONE = Buffer.from('1');
-
-/** The rule for popping from any of several keys. A retry names only the ready key: others may have changed type. */
-const onAnyKey = (retry: NonNullable<BlockingRule['retry']>): Syntax['rule'] => ({
-  retry,
-  probe: (keys, query, hear) =>
-    query('exists', keys.map(keyBytes), (count) => hear(typeof count === 'number' ? count === 0 : undefined)),
-  onWrongType: (_keys, _query, hear) => hear('other-type'),
-});
+const BLPOP = Buffer.from('BLPOP');
+const FOR_EVER = Buffer.from('0');
 
 /** `key … timeout` */
 const single = (end: string): Syntax => ({
@@ -64,7 +55,9 @@ const single = (end: string): Syntax => ({
   ],
   timeoutAt: -1,
   isFlat: true,
-  rule: onAnyKey((args, ready) => [args[0] ?? EMPTY, keyBytes(ready), args.at(-1) ?? EMPTY]),
+  rule: {
+    part: (args, places) => [args[0] ?? EMPTY, ...places.map((at) => args[1 + at] ?? EMPTY), FOR_EVER],
+  },
 });
 
 /** `timeout numkeys key … end [COUNT count]` */
@@ -72,12 +65,14 @@ const multiple: Syntax = {
   plain: ([name = EMPTY, , ...args]) => [name, ...args],
   timeoutAt: 1,
   isFlat: false,
-  rule: onAnyKey((args, ready) => [
-    ...args.slice(0, 2),
-    ONE,
-    keyBytes(ready),
-    ...args.slice(3 + Number(args[2])),
-  ]),
+  rule: {
+    part: (args, places) => [
+      ...args.slice(0, 2),
+      Buffer.from(`${places.length}`),
+      ...places.map((at) => args[3 + at] ?? EMPTY),
+      ...args.slice(3 + Number(args[2])),
+    ],
+  },
 };
 
 /** `source destination … timeout` */
@@ -87,21 +82,7 @@ const moving: Syntax = {
   isFlat: false,
   rule: {
     keys: (keys) => keys.slice(0, 1),
-    // The destination is included only so that its partition is checked, and may add 1 to the count. The source is
-    // listed twice, so a count above 1 means that the source exists.
-    probe: (keys, query, hear) =>
-      query('exists', [...keys.slice(0, 1), ...keys].map(keyBytes), (count) =>
-        hear(typeof count === 'number' ? count <= 1 : undefined),
-      ),
-    // A client stays blocked if the source now has another type, but gets the error if the destination has the wrong
-    // type.
-    onWrongType(keys, query, hear) {
-      const [source = EMPTY, destination = EMPTY] = keys.map(keyBytes);
-      query('llen', [source], (length) => {
-        if (length === 0 || isWrongType(length)) return hear('other-type');
-        query('llen', [destination], (reply) => hear(isWrongType(reply) ? 'answer' : 'refused'));
-      });
-    },
+    part: ([, source = EMPTY]) => [BLPOP, source, FOR_EVER],
   },
 };
 

@@ -1,6 +1,6 @@
 /**
- * FLUSHALL and FLUSHDB outside transactions and scripts, as scatter-gather commands. A partition with few keys has them
- * deleted; a partition with more gets a new, empty table.
+ * A lone FLUSHALL or FLUSHDB of a single partition, or of a slave's own partitions, as a scatter-gather command. A
+ * partition with few keys has them deleted; a partition with more gets a new, empty table.
  */
 import { isUncertain, uncertain } from '../../../common/fault.ts';
 import { type Partition, partition } from '../../../common/ids.ts';
@@ -39,9 +39,7 @@ export function refusalToQueueFlush(
 ): Failure | undefined {
   if (view === undefined) return noView;
   if (view.settings.partitions > 1)
-    return new Failure(
-      `ERR '${name}' cannot be part of a transaction unless the cluster has a single partition (--partitions 1)`,
-    );
+    return new Failure(`ERR '${name}' cannot be part of a transaction at a ring's slave: use a gateway`);
   return isAllowed ? undefined : flushNotAllowed;
 }
 
@@ -173,7 +171,7 @@ function* deletePages(
   const deps = { partitions: flushing.partitions, hasExpired: true, match: '*', ...page };
   const round = yield* look(places, deps);
   if (round instanceof Failure) return round;
-  if (round.swaps !== flushing.swaps) return uncertain('partial');
+  if (flushing.partitions === 1 && round.swaps !== flushing.swaps) return uncertain('partial');
   const replies = yield round.pages.flatMap((listed) => deletionsOf(listed, page.database));
   return failureAmong(replies, flushing) ?? round.left;
 }
@@ -185,7 +183,7 @@ function failureAmong(replies: readonly Reply[], flushing: Flushing): Failure | 
 
 const mayHaveDeleted = (reply: Reply): boolean => !(reply instanceof Failure) || isUncertain(reply);
 
-/** Reads the current SWAPDB state. Databases can be swapped only if there is a single partition. */
+/** Reads the current SWAPDB state. Each partition of a ring has a map of its own, which is not checked. */
 function* swapsNow(partitions: number): Asking<ListedKeys['swaps']> {
   if (partitions > 1) return undefined;
   const round = yield* look(startsOf(1), { partitions, database: 0, count: 1, match: '', hasExpired: true });

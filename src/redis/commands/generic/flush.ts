@@ -3,8 +3,8 @@
  * atomically with the other commands. So they either delete each key, or *discard* the database: they swap it with an
  * empty one, and leave its keys to a background sweep.
  *
- * Outside transactions and scripts, a flush is a series of requests to the partitions (`flush-command.ts`), between
- * which other clients are served.
+ * In a ring these commands run at the conductor, and only pass on an order (`redis/rounds/databases.ts`). A lone flush
+ * of a single partition, or at a slave, is in `flush-command.ts`.
  */
 import { noteWork } from '../../../common/memory/drawing.ts';
 import { databaseOf, isHidden, type Key } from '../../../common/ids.ts';
@@ -55,6 +55,10 @@ const DELETION_BYTES = 8;
 function flush(args: readonly Buffer[], writeSet: WriteSet, which: 'selected' | 'all'): Reply {
   const refusal = flushRefusal(args, writeSet.user?.mayFlush === true);
   if (refusal !== undefined) return refusal;
+  if (writeSet.orderRing !== undefined) {
+    tellOfFlush(writeSet);
+    return writeSet.orderRing({ kind: 'flush', database: which === 'all' ? undefined : writeSet.database });
+  }
   flushCatalog(writeSet, which === 'all');
   if (emptyBesideOthers(writeSet, which === 'all')) return OK;
   const isLate = writeSet.timer();

@@ -18,11 +18,11 @@ import { isLarge } from '../../keyspace/pages/large.ts';
 import { stringIn } from '../../keyspace/strings/paged-string.ts';
 
 /** @throws CommandError if the key is in another partition. */
-export type Search = (element: Buffer) => Buffer | undefined;
+export type Search = (element: Buffer, data: Data) => Buffer | undefined;
 
 const ARROW = '->';
 
-export function searchFor(pattern: Buffer, data: Data): Search {
+export function searchFor(pattern: Buffer): Search {
   if (pattern.equals(ITSELF)) return itself;
   const star = pattern.indexOf('*');
   if (star === -1) return () => undefined;
@@ -32,25 +32,22 @@ export function searchFor(pattern: Buffer, data: Data): Search {
   const hasField = arrow !== -1 && fieldStart < pattern.length;
   const before = nameOf(pattern.subarray(0, star));
   const behind = nameOf(pattern.subarray(star + 1, hasField ? arrow : undefined));
-  const valueOf = hasField ? fieldAt(pattern.subarray(fieldStart), data) : stringAt(data);
+  const valueOf = hasField ? fieldAt(pattern.subarray(fieldStart)) : stringAt;
   // The cast is safe: like a key, the string has one character for each byte.
-  return (element) => valueOf(`${before}${nameOf(element)}${behind}` as Key);
+  return (element, data) => valueOf(`${before}${nameOf(element)}${behind}` as Key, data);
 }
 
 const ITSELF = Buffer.from('#');
 
 export const itself: Search = (element) => element;
 
-type Look = (name: Key) => Buffer | undefined;
+type Look = (name: Key, data: Data) => Buffer | undefined;
 
-const stringAt =
-  (data: Data): Look =>
-  (name) =>
-    stringIn(data.beside(name), data);
+const stringAt: Look = (name, data) => stringIn(data.beside(name), data);
 
 const fieldAt =
-  (field: Buffer, data: Data): Look =>
-  (name) => {
+  (field: Buffer): Look =>
+  (name, data) => {
     const found = data.beside(name);
     if (found === undefined || !isOfType(found, Hash.type)) return undefined;
     if (!isLarge(found.value) && !hasTimes(found.value)) return valueOfField(found.value, field);

@@ -61,11 +61,12 @@ type Ordering = Pick<SortOptions, 'by' | 'isByText' | 'isDescending'>;
 
 function inOrder(elements: readonly Buffer[], ordering: Ordering, data: Data): readonly Buffer[] {
   const { by, isByText = false, isDescending = false } = ordering;
-  const search = by === undefined ? itself : bounded(new ResultBudget(), searchFor(by, data));
+  if (by !== undefined) data.rehearse(elements, [bounded(new ResultBudget(), searchFor(by))]);
+  const search = by === undefined ? itself : bounded(new ResultBudget(), searchFor(by));
   const weigh = isByText ? weighedByText : weighedByNumber;
   const weighed = elements.map((element) => {
     noteWork();
-    return weigh(element, search(element));
+    return weigh(element, search(element, data));
   });
   weighed.sort(isDescending ? (one, other) => -compare(one, other) : compare);
   return weighed.map(({ element }) => element);
@@ -106,16 +107,18 @@ function found(
   data: Data,
 ): readonly (Buffer | undefined)[] {
   if (gets.length === 0) return elements;
-  const budget = new ResultBudget(elements.length * gets.length);
-  const searches = gets.map((pattern) => bounded(budget, searchFor(pattern, data)));
-  return elements.flatMap((element) => searches.map((search) => search(element)));
+  const searchesWithin = (budget: ResultBudget): readonly Search[] =>
+    gets.map((pattern) => bounded(budget, searchFor(pattern)));
+  const searches = searchesWithin(new ResultBudget(elements.length * gets.length));
+  data.rehearse(elements, searchesWithin(new ResultBudget()));
+  return elements.flatMap((element) => searches.map((search) => search(element, data)));
 }
 
 /** Wraps a pattern lookup so that its results count towards the memory limit: every result may be a large value. */
 const bounded =
   (budget: ResultBudget, search: Search): Search =>
-  (element) => {
-    const text = search(element);
+  (element, data) => {
+    const text = search(element, data);
     budget.add(text?.length ?? 0);
     return text;
   };

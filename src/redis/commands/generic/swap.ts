@@ -1,14 +1,12 @@
 /** SWAPDB: a write that names no key. It changes one record, however many keys there are (`keyspace/database-map.ts`). */
-import { Failure, OK } from '../../../common/reply.ts';
+import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { databaseFrom, DATABASES_PRESET } from '../../keyspace/database.ts';
 import { integerOf } from '../../resp/parse/integer.ts';
 import { argument } from '../../keyspace/data.ts';
 import { DATABASE_MAP_KEY, type DatabaseMap } from '../../keyspace/database-map.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 
-const spread = new Failure(
-  'ERR SWAPDB is not allowed in cluster mode: it needs a single partition (--partitions 1)',
-);
+const spread = new Failure('ERR SWAPDB is not allowed in cluster mode: send it to a gateway');
 const badFirst = new Failure('ERR invalid first DB index');
 const badSecond = new Failure('ERR invalid second DB index');
 
@@ -26,7 +24,8 @@ export function writeMap(writeSet: WriteSet, map: DatabaseMap): void {
 }
 
 export const swapdb: Write = (args, writeSet) => {
-  if (writeSet.holdsAll !== true) return spread;
+  writeSet.needAllKeys();
+  if (writeSet.holdsAll !== true && writeSet.orderRing === undefined) return spread;
   const first = argument(args, 1);
   const second = argument(args, 2);
   if (!isIndex(first)) return badFirst;
@@ -36,8 +35,12 @@ export const swapdb: Write = (args, writeSet) => {
   const other = databaseFrom(second, count);
   if (one instanceof Failure) return one;
   if (other instanceof Failure) return other;
-  if (one === other) return OK;
-  writeMap(writeSet, writeSet.databaseMap.swapped(one, other));
-  writeSet.tell(DATABASE_MAP_KEY, ['swapdb']);
-  return OK;
+  return one === other ? OK : swap(writeSet, one, other);
 };
+
+function swap(writeSet: WriteSet, one: number, other: number): Reply {
+  if (writeSet.orderRing === undefined) writeMap(writeSet, writeSet.databaseMap.swapped(one, other));
+  const reply = writeSet.orderRing?.({ kind: 'swap', one, other }) ?? OK;
+  if (!(reply instanceof Failure)) writeSet.tell(DATABASE_MAP_KEY, ['swapdb']);
+  return reply;
+}

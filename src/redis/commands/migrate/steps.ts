@@ -137,7 +137,7 @@ function deleteUnchanged(fingerprints: Buffer, step: Step): Reply {
   const fates = names.map((name, at) => fateOf(name, fingerprints.subarray(at * FINGERPRINT_BYTES), step));
   for (const name of names.filter((_, at) => fates[at] === FATES.gone)) {
     writeSet.delete(name);
-    dumpedKeys?.forget(writeSet.keyOf(name));
+    dumpedKeys?.end(writeSet.keyOf(name));
   }
   return fates;
 }

@@ -36,15 +36,16 @@ export const ring: readonly Row[] = [
     'flushall',
     flushall,
     'Remove all keys',
-    '`--allow-flush no` forbids it. At the gateway it deletes all keys, at a slave those that it owns, in a ring not atomically. In a transaction or a script it needs `--partitions 1`, and is atomic',
+    '`--allow-flush no` forbids it. At a gateway it deletes all keys atomically. A slave of a ring deletes those that it owns, not atomically, and refuses it in transactions and scripts',
   ),
   flush(
     'flushdb',
     flushdb,
     'Remove all keys of the selected database',
-    'as `FLUSHALL`. With `--partitions 1` it is atomic, unless `--databases` is 16384. If other databases have keys, flushing over 10,000 keys of database 0 swaps it with an empty one, which slows its reads as `SWAPDB` does',
+    'as `FLUSHALL`. If other databases have keys, flushing over 10,000 keys swaps the database with an empty one, which slows the reads of database 0 as `SWAPDB` does. With `--databases 16384` none is spare: a single partition then deletes key by key, not atomically, and a ring refuses over 100,000 keys in a partition',
   ),
   write('swapdb', swapdb, 'Swap two databases', {
-    remark: 'needs `--partitions 1`; empties client-side caches',
+    remark:
+      'empties client-side caches. In a ring it needs a gateway, and refuses a database that `--together-database` names',
   }),
 ];

@@ -5,10 +5,7 @@
 import { command, type Row } from '../../datatypes/row.ts';
 
 export const transactions: readonly Row[] = [
-  command('transaction', 'multi', 'Begin a transaction', {
-    remark:
-      'in a ring, it refuses `KEYS`, `SCAN`, `DBSIZE`, `RANDOMKEY`, `FLUSHDB` and `FLUSHALL`, and so do scripts',
-  }),
+  command('transaction', 'multi', 'Begin a transaction'),
   command('transaction', 'exec', 'Run the queued commands atomically', {
     remark:
       'a transaction has [limits](limits.md#transactions-and-scripts). A `LIMIT` error, as after `--script-time-limit`, rolls the whole transaction back. Other clients see commands without keys take effect just after the rest is durable',

@@ -19,14 +19,14 @@ import {
   type Scan,
 } from '../../keyspace/pages/items.ts';
 import { arrivalsOf, type Large, listedOf } from '../../keyspace/pages/large.ts';
-import { CHECKSUM_BYTES, namedKey, nameIn } from '../../keyspace/pages/names.ts';
+import { CHECKSUM_BYTES, namedKey, nameAt } from '../../keyspace/pages/names.ts';
 import { HEAD_BYTES, lengthAt } from '../../keyspace/record.ts';
 import { hashType } from './type.ts';
 
 export type Field = readonly [field: Buffer, value: Buffer];
 
 const inRecord: ItemAt<Field> = (record, place) => [record.textAt(place), record.valueAt(place)];
-const onPage: ItemAt<Field> = (page, place) => [nameIn(page.textAt(place)), page.valueAt(place)];
+const onPage: ItemAt<Field> = (page, place) => [nameAt(page, place), page.valueAt(place)];
 
 export class Hash implements Elements {
   static readonly type = hashType;

@@ -11,7 +11,7 @@
 import { EMPTY } from '../../../common/util/empty.ts';
 import { exceeds } from '../../keyspace/encoding-limits.ts';
 import { ARRIVALS, byArrival } from '../../keyspace/pages/insertion-order.ts';
-import { byName, nameIn } from '../../keyspace/pages/names.ts';
+import { byName, nameAt } from '../../keyspace/pages/names.ts';
 import { forEachTime, isOutgrown, PAIRS, TIMED_PAIRS, HASH_CODE } from '../../keyspace/record.ts';
 import { timeRowsOf } from '../../keyspace/pages/time-index.ts';
 import type { TypeDescriptor } from '../descriptor.ts';
@@ -39,7 +39,7 @@ export const hashType: TypeDescriptor<'hash'> = {
     isListedByIndex: false,
     listedOf: ({ elements, index }) => index && byArrival(elements, index),
     copies: 1,
-    decode: (page, place, texts) => texts.push(nameIn(page.textAt(place)), page.valueAt(place)),
+    decode: (page, place, texts) => texts.push(nameAt(page, place), page.valueAt(place)),
   },
   keepsArrivals: ({ bytes }) => !isOutgrown(bytes),
   rdb: hashRdb,

@@ -24,6 +24,11 @@ import {
 } from './encoding.ts';
 import { estimateOf, observationOf, REGISTERS } from './registers.ts';
 
+const scratch = new Uint8Array(REGISTERS);
+
+/** A command needs one set of registers at a time. Allocating it would take most of the time of a sparse PFADD. */
+const noRegisters = (): Uint8Array => scratch.fill(0);
+
 /** @throws CommandError if the key holds something other than a HyperLogLog. */
 function hyperLogLogAt(name: Buffer, data: Data): Entry | undefined {
   const found = data.get(key(name));
@@ -57,7 +62,7 @@ function denseWith(before: Buffer, elements: readonly Buffer[]): Buffer | undefi
 /** Adds elements to a copy of a sparse HyperLogLog. Returns undefined if no register changes. */
 function sparseWith(before: Buffer, elements: readonly Buffer[], bytesMax: number): Buffer | undefined {
   if (elements.length === 0) return undefined;
-  const registers = mergeInto(new Uint8Array(REGISTERS), before);
+  const registers = mergeInto(noRegisters(), before);
   let hasRisen = false;
   for (const element of elements) {
     const { index, rank } = observationOf(element);
@@ -67,7 +72,7 @@ function sparseWith(before: Buffer, elements: readonly Buffer[], bytesMax: numbe
 }
 
 function unionOf(names: readonly Buffer[], data: Data): { registers: Uint8Array; isSparse: boolean } {
-  const union = { registers: new Uint8Array(REGISTERS), isSparse: true };
+  const union = { registers: noRegisters(), isSparse: true };
   for (const name of names) {
     noteWork();
     const value = hyperLogLogAt(name, data)?.value ?? EMPTY_HYPERLOGLOG;
@@ -80,7 +85,7 @@ function unionOf(names: readonly Buffer[], data: Data): { registers: Uint8Array;
 const pfcount: Read = (args, data) => {
   if (args.length > 2) return countOf(unionOf(args.slice(1), data).registers);
   const value = hyperLogLogAt(argument(args, 1), data)?.value ?? EMPTY_HYPERLOGLOG;
-  return cachedCountOf(value) ?? countOf(mergeInto(new Uint8Array(REGISTERS), value));
+  return cachedCountOf(value) ?? countOf(mergeInto(noRegisters(), value));
 };
 
 /** The estimated count. Only forged registers can overflow 64 bits, and Redis then returns the lowest integer. */

@@ -9,7 +9,7 @@
  */
 import { Failure } from '../../../common/reply.ts';
 import { CommandError } from '../../keyspace/command-error.ts';
-import { REGISTERS } from './registers.ts';
+import { REGISTERS, wordsOf } from './registers.ts';
 
 const INVALID = new CommandError(new Failure('WRONGTYPE Key is not a valid HyperLogLog string value.'));
 const CORRUPTED = new CommandError(new Failure('INVALIDOBJ Corrupted HLL object detected'));
@@ -121,17 +121,25 @@ export function encoded(before: Buffer, registers: Uint8Array, sparseBytesMax: n
   if (runs !== undefined) return staleCopyOf(Buffer.concat([head, Buffer.from(runs)]));
   const value = staleCopyOf(head, DENSE_BYTES);
   value[ENCODING_AT] = DENSE;
-  for (let index = 0; index < REGISTERS; index += 1) setRank(value, index, registers[index] ?? 0);
+  const rankOf = (index: number): number => registers[index] ?? 0;
+  for (let index = 0, at = HEAD_BYTES; at < DENSE_BYTES; index += 4, at += 3) {
+    const bits =
+      rankOf(index) | (rankOf(index + 1) << 6) | (rankOf(index + 2) << 12) | (rankOf(index + 3) << 18);
+    value[at] = bits;
+    value[at + 1] = bits >> 8;
+    value[at + 2] = bits >> 16;
+  }
   return value;
 }
 
 /** Encodes registers as runs, each as long as possible. Returns undefined if they do not fit a sparse HyperLogLog. */
 function runsOf(registers: Uint8Array, bytesMax: number): readonly number[] | undefined {
   const bytes: number[] = [];
+  const words = wordsOf(registers);
   for (let from = 0, to = 0; from < REGISTERS; from = to) {
     const rank = registers[from] ?? 0;
-    const end = Math.min(REGISTERS, rank === 0 ? REGISTERS : from + RANKS_MAX);
-    while (to < end && registers[to] === rank) to += 1;
+    if (rank === 0) to = endOfZeros(registers, words, from);
+    else while (to < from + RANKS_MAX && registers[to] === rank) to += 1;
     const more = to - from - 1;
     if (rank > 0) bytes.push(RANKS | ((rank - 1) << 2) | more);
     else if (more < FEW_ZEROS_MAX) bytes.push(more);
@@ -139,4 +147,12 @@ function runsOf(registers: Uint8Array, bytesMax: number): readonly number[] | un
     if (rank > SPARSE_RANK_MAX || HEAD_BYTES + bytes.length > bytesMax) return undefined;
   }
   return bytes;
+}
+
+function endOfZeros(registers: Uint8Array, words: Int32Array, from: number): number {
+  let to = from;
+  while (to % 4 !== 0 && registers[to] === 0) to += 1;
+  while (to < REGISTERS && words[to >> 2] === 0) to += 4;
+  while (to < REGISTERS && registers[to] === 0) to += 1;
+  return to;
 }

@@ -23,13 +23,35 @@ export function observationOf(element: Buffer): { readonly index: number; readon
   return { index: Number(BigInt.asUintN(INDEX_BITS, hash)), rank };
 }
 
+/** Four registers at a time, so that the zeros of a sparse HyperLogLog are passed quickly. */
+export const wordsOf = ({ buffer }: Uint8Array): Int32Array => new Int32Array(buffer);
+
+/** How many registers have each rank. */
+function histogramOf(registers: Uint8Array): Uint16Array {
+  const histogram = new Uint16Array(64);
+  const words = wordsOf(registers);
+  let zeros = 0;
+  for (let at = 0; at < REGISTERS / 4; at += 1) {
+    const word = words[at] ?? 0;
+    if (word === 0) zeros += 4;
+    else {
+      increment(histogram, word & 0xff);
+      increment(histogram, (word >> 8) & 0xff);
+      increment(histogram, (word >> 16) & 0xff);
+      increment(histogram, word >>> 24);
+    }
+  }
+  histogram[0] = (histogram[0] ?? 0) + zeros;
+  return histogram;
+}
+
+function increment(counts: Uint16Array, at: number): void {
+  counts[at] = (counts[at] ?? 0) + 1;
+}
+
 /** The improved estimator of Otmar Ertl, "New cardinality estimation algorithms for HyperLogLog sketches" (2017). */
 export function estimateOf(registers: Uint8Array): number {
-  const histogram = new Uint16Array(64);
-  for (let index = 0; index < REGISTERS; index += 1) {
-    const rank = registers[index] ?? 0;
-    histogram[rank] = (histogram[rank] ?? 0) + 1;
-  }
+  const histogram = histogramOf(registers);
   const countOf = (rank: number): number => histogram[rank] ?? 0;
   let sum = REGISTERS * tau(1 - countOf(RANK_MAX) / REGISTERS);
   for (let rank = RANK_MAX - 1; rank > 0; rank -= 1) sum = (sum + countOf(rank)) / 2;

@@ -8,6 +8,7 @@ import type { Write } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import type { EncodingLimits } from '../../keyspace/encoding-limits.ts';
 import { DistinctMembers } from '../distinct.ts';
+import { bySize, countInAll, eachIn, eachOfFirst, memberAt, type Operand } from '../operand.ts';
 import { ResultBudget } from '../../keyspace/result-budget.ts';
 import { addedInTurn, type Arranged, mostCompact } from './encoding.ts';
 import { MemberSet } from './member-set.ts';
@@ -26,40 +27,29 @@ type Arrangement = (
   sets: readonly MemberSet[],
 ) => Arranged;
 
-/**
- * Passes each member of a result to `goesOn`, until that returns false. Iterates over one set, and looks its members up
- * in the others.
- */
-type Search = (sets: readonly MemberSet[], goesOn: (member: Buffer) => boolean) => void;
+const operandsOf = (sets: readonly MemberSet[]): readonly Operand[] => sets.map((set) => set.listedOperand);
 
-const eachOnlyInFirst: Search = ([first, ...others], goesOn) =>
-  first?.listed.every((member) => others.some((set) => set.has(member)) || goesOn(member));
+function gathered(operands: readonly Operand[], inOthers: 'all' | 'none'): readonly Buffer[] {
+  const found: Buffer[] = [];
+  const budget = new ResultBudget();
+  eachOfFirst(operands, inOthers, (source, page, place) => {
+    const member = memberAt(source, page, place);
+    budget.add(member.length, 1);
+    found.push(member);
+    return true;
+  });
+  return found;
+}
 
-const eachInAll: Search = (sets, goesOn) => {
-  const [smallest, ...others] = sets.toSorted((one, other) => one.size - other.size);
-  smallest?.listed.every((member) => !others.every((set) => set.has(member)) || goesOn(member));
-};
+const difference: Combination = (sets) => gathered(operandsOf(sets), 'none');
 
-const gathering =
-  (search: Search): Combination =>
-  (sets) => {
-    const found: Buffer[] = [];
-    const gathered = new ResultBudget();
-    search(sets, (member) => {
-      gathered.add(member.length, 1);
-      found.push(member);
-      return true;
-    });
-    return found;
-  };
-
-const difference = gathering(eachOnlyInFirst);
-
-const intersection = gathering(eachInAll);
+const intersection: Combination = (sets) => gathered(bySize(operandsOf(sets)), 'all');
 
 const union: Combination = (sets) => {
-  const distinct = new DistinctMembers(sets);
-  for (const { listed } of sets) listed.every((member) => distinct.add(member) >= 0);
+  const operands = operandsOf(sets);
+  const distinct = new DistinctMembers(operands);
+  for (const operand of operands)
+    eachIn(operand, (source, page, place) => distinct.add(source, page, place) >= 0);
   return distinct.members;
 };
 
@@ -119,9 +109,8 @@ const sintercard: Read = (args, data) => {
   if (keys > args.length - 2) return tooManyKeys;
   const limit = limitOf(args.slice(2 + keys));
   if (limit instanceof Failure) return limit;
-  let count = 0;
-  eachInAll(setsOf(args.slice(2, 2 + keys), data), () => (count += 1) < limit);
-  return count;
+  const operands = setsOf(args.slice(2, 2 + keys), data).map(({ operand }) => operand);
+  return countInAll(operands, limit);
 };
 
 /** Parses LIMIT. As in Redis, the option may be repeated. */

@@ -8,7 +8,7 @@
 import { noteWork } from '../../../common/memory/drawing.ts';
 import { countWhile, type PackedElements } from '../../keyspace/packed.ts';
 import { asOnePage, PagedItems, type Visited } from '../../keyspace/pages/items.ts';
-import { nameIn } from '../../keyspace/pages/names.ts';
+import { nameAt } from '../../keyspace/pages/names.ts';
 import { placesBy, reordered } from '../../keyspace/pages/reordered.ts';
 
 const MINUS = 0x2d;
@@ -46,6 +46,7 @@ export const placeFor = (record: PackedElements, member: Buffer): number =>
   countWhile(record.size, (place) => compareDigits(digitsAt(record, place), digitsOf(member)) < 0);
 
 export function recordByValue(record: PackedElements): Visited {
+  noteWork();
   const stored = asOnePage(record);
   for (let place = 1; place < record.size; place += 1)
     if (compareDigits(digitsAt(record, place - 1), digitsAt(record, place)) > 0)
@@ -55,7 +56,4 @@ export function recordByValue(record: PackedElements): Visited {
 
 /** The positions of the members on these pages, in ascending order of value. */
 export const placesByValue = (pages: Visited): readonly number[] =>
-  placesBy(
-    new PagedItems(pages, (page, place) => digitsOf(nameIn(page.textAt(place)))).slice(),
-    compareDigits,
-  );
+  placesBy(new PagedItems(pages, (page, place) => digitsOf(nameAt(page, place))).slice(), compareDigits);

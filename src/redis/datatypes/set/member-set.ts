@@ -12,15 +12,21 @@ import {
   partIn,
   partOn,
   type Scan,
+  type Visited,
 } from '../../keyspace/pages/items.ts';
 import { listedOf, treesOf } from '../../keyspace/pages/large.ts';
-import { CHECKSUM_BYTES, namedKey, nameIn } from '../../keyspace/pages/names.ts';
+import { CHECKSUM_BYTES, namedKey, nameAt } from '../../keyspace/pages/names.ts';
+import type { Operand } from '../operand.ts';
 import { encodingWith, fitListpack, isInteger, isListpackRecord, type SetEncoding } from './encoding.ts';
 import { placeFor, placesByValue, recordByValue } from './integer-order.ts';
 import { setType } from './type.ts';
 
 const inRecord: ItemAt<Buffer> = (record, place) => record.textAt(place);
-const onPage: ItemAt<Buffer> = (page, place) => nameIn(page.textAt(place));
+
+function listedIn({ form, isOutgrown }: Pick<CollectionStorage, 'form' | 'isOutgrown'>): Visited {
+  if (!(form instanceof PackedElements)) return listedOf(form);
+  return isOutgrown ? asOnePage(form) : recordByValue(form);
+}
 
 export class MemberSet implements Elements {
   static readonly type = setType;
@@ -49,14 +55,32 @@ export class MemberSet implements Elements {
     const { form } = this.#storage;
     return form instanceof PackedElements
       ? new PagedItems(asOnePage(form), inRecord)
-      : new PagedItems(form.elements, onPage, CHECKSUM_BYTES);
+      : new PagedItems(form.elements, nameAt, CHECKSUM_BYTES);
   }
 
   /** The members, in the order in which Redis lists them. */
   get listed(): Items<Buffer> {
+    return this.#storage.form instanceof PackedElements
+      ? new PagedItems(listedIn(this.#storage), inRecord)
+      : new PagedItems(listedIn(this.#storage), nameAt, CHECKSUM_BYTES);
+  }
+
+  /** The set as an input of SINTER and its relatives, in no particular order. */
+  get operand(): Operand {
+    const { form } = this.#storage;
+    return {
+      members: form instanceof PackedElements ? asOnePage(form) : form.elements,
+      tree: form instanceof PackedElements ? undefined : form.elements,
+      scoreAt: () => 1,
+      scoreOf: (member) => (this.has(member) ? 1 : undefined),
+    };
+  }
+
+  /** The same in the order of `listed`, which is worked out only if the members are visited. */
+  get listedOperand(): Operand {
     const { form, isOutgrown } = this.#storage;
-    if (!(form instanceof PackedElements)) return new PagedItems(listedOf(form), onPage, CHECKSUM_BYTES);
-    return isOutgrown ? this.members : new PagedItems(recordByValue(form), inRecord);
+    const visit: Visited['visit'] = (span, each) => listedIn({ form, isOutgrown }).visit(span, each);
+    return { ...this.operand, members: { size: this.size, visit } };
   }
 
   /** One step of a scan over the members. */
@@ -65,7 +89,7 @@ export class MemberSet implements Elements {
     if (this.encoding !== 'hashtable') return { next: 0, items: this.listed.slice() };
     return form instanceof PackedElements
       ? partIn(form, scan, inRecord)
-      : partOn(form.elements, scan, onPage);
+      : partOn(form.elements, scan, nameAt);
   }
 
   has(member: Buffer): boolean {

@@ -7,7 +7,7 @@
  *     index    the members' insertion order    while Redis would keep the set as a listpack
  */
 import { ARRIVALS, byArrival } from '../../keyspace/pages/insertion-order.ts';
-import { byName, nameIn } from '../../keyspace/pages/names.ts';
+import { byName, nameAt } from '../../keyspace/pages/names.ts';
 import { reordered } from '../../keyspace/pages/reordered.ts';
 import { isOutgrown, TEXTS } from '../../keyspace/record.ts';
 import type { TypeDescriptor } from '../descriptor.ts';
@@ -33,7 +33,7 @@ export const setType: TypeDescriptor<'set'> = {
     listedOf: ({ isOutgrown: isNoIntset, elements, index }) =>
       isNoIntset ? index && byArrival(elements, index) : reordered(elements, () => placesByValue(elements)),
     copies: 1,
-    decode: (page, place, texts) => texts.push(nameIn(page.textAt(place))),
+    decode: (page, place, texts) => texts.push(nameAt(page, place)),
   },
   keepsArrivals: (record, limits) => isOutgrown(record.bytes) && isListpackRecord(record, limits),
   rdb: setRdb,

@@ -9,7 +9,7 @@ import { Failure, isList, type Reply } from '../../../common/reply.ts';
 import { type BlockingRule, mayAddElements } from '../blocking-rule.ts';
 import { argument } from '../../keyspace/data.ts';
 import { ID_MIN, idText, isSign } from './id.ts';
-import { readOptionsOf } from './read-options.ts';
+import { firstStreamIn, readOptionsOf } from './read-options.ts';
 
 const timeout: BlockingRule['timeout'] = (args) => {
   const options = readOptionsOf(args);
@@ -48,15 +48,19 @@ const resolve: BlockingRule['resolve'] = (args, query, then) => {
   }
 };
 
+const part: BlockingRule['part'] = (args, places) => {
+  const first = firstStreamIn(args);
+  const from = (start: number): readonly Buffer[] => places.map((at) => argument(args, start + at));
+  return [...args.slice(0, first), ...from(first), ...from((first + args.length) / 2)];
+};
+
 export const readerBlocking: BlockingRule = {
   timeout,
   type: 'stream',
   wakes: 'all',
   isWokenBy: mayAddElements,
   resolve,
-  // A reader of one key waits until that key is a stream again. A reader of several keys gets the error, because it
-  // would miss the entries of the other keys while it waited.
-  onWrongType: (keys, _query, hear) => hear(keys.length === 1 ? 'other-type' : 'answer'),
+  part,
 };
 
 /**
@@ -78,6 +82,7 @@ const WAKES_NO_CONSUMER: ReadonlySet<string> = new Set(
 export const groupBlocking: BlockingRule = {
   timeout,
   type: 'stream',
+  part,
   endsWithKey: true,
   wakes: 'first',
   // Reading, claiming and acknowledging have no event and wake nobody, or consumers would keep waking each other.

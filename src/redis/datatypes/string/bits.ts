@@ -5,11 +5,13 @@
  */
 import { key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
+import { setBitsInBytes } from '../../../common/util/bit-count.ts';
 import { notAnInteger, syntaxError } from '../../resp/errors.ts';
 import { type Integer, integerOf } from '../../resp/parse/integer.ts';
 import { read, type Row, write } from '../row.ts';
 import { isKeyword } from '../../resp/parse/keyword.ts';
 import type { Write } from '../../keyspace/write-set.ts';
+import { ZEROS } from '../../keyspace/strings/pieces.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { editString, stringAt } from './in-place.ts';
 import { NO_BYTES, type StringBytes } from '../../keyspace/strings/string-bytes.ts';
@@ -134,14 +136,11 @@ function visitPieces(
   });
 }
 
-const ONES = Uint8Array.from({ length: 256 }, (_, byte) => byte.toString(2).replaceAll('0', '').length);
-
 function countIn(value: Buffer, { first, last }: Span): number {
   if (first > last) return 0;
   const from = Math.floor(first / BITS);
   const to = Math.floor(last / BITS);
-  let count = 0;
-  for (let place = from; place <= to; place += 1) count += ONES[value[place] ?? 0] ?? 0;
+  let count = setBitsInBytes(value.subarray(from, to + 1));
   // Subtract the bits of the first and the last byte that are outside the span.
   for (let offset = from * BITS; offset < first; offset += 1) count -= bitAt(value, offset);
   for (let offset = last + 1; offset < (to + 1) * BITS; offset += 1) count -= bitAt(value, offset);
@@ -186,13 +185,25 @@ function firstZeroIn(string: StringBytes, whole: Span): number {
 }
 
 function firstOf(bit: 0 | 1, value: Buffer, { first, last }: Span): number {
-  const dull = bit === 1 ? 0x00 : 0xff;
+  const dull = bit === 1 ? ZEROS : ONES;
   for (let offset = first; offset <= last; offset += 1) {
-    // Skip whole bytes that do not contain the wanted bit.
-    while (offset % BITS === 0 && offset + BITS <= last + 1 && value[offset / BITS] === dull) offset += BITS;
-    if (offset <= last && bitAt(value, offset) === bit) return offset;
+    if (offset % BITS === 0) offset = BITS * endOfRun(value, offset / BITS, Math.floor(last / BITS), dull);
+    if (bitAt(value, offset) === bit) return offset;
   }
   return -1;
+}
+
+const ONES = Buffer.alloc(ZEROS.length, 0xff);
+
+/** Skips the bytes that equal those of `dull`, whole blocks first, and stops at `last`. */
+function endOfRun(value: Buffer, from: number, last: number, dull: Buffer): number {
+  let at = from;
+  while (at < last && value[at] === dull[0]) {
+    const length = Math.min(dull.length, last - at);
+    if (dull.compare(value, at, at + length, 0, length) === 0) at += length;
+    else while (value[at] === dull[0]) at += 1;
+  }
+  return at;
 }
 
 export const bits: readonly Row[] = [

@@ -8,7 +8,7 @@ import { add, alter, create, decrBy, del, incrBy, madd } from './writing.ts';
 
 const SHAPED = { shaped: true };
 
-/** Declares a label query, which covers all partitions (`commands/label-queries.ts`). */
+/** Declares a label query, which covers all partitions. */
 const byLabels = (name: string, summary: string): Row => ({
   ...read(name, queryByLabels, summary, { shaped: true, remark: 'in a ring, only at the gateway' }),
   kind: 'ring',
@@ -24,7 +24,7 @@ export const seriesCommands: readonly Row[] = [
   write('ts.del', del, 'Delete the samples between two timestamps'),
   write('ts.createrule', createRule, 'Create a compaction rule', {
     grows: true,
-    remark: 'in a ring, both keys need the same `{tag}`',
+    remark: "at a ring's slaves, both keys need the same `{tag}`",
   }),
   write('ts.deleterule', deleteRule, 'Delete a compaction rule'),
   read('ts.get', get, 'Get the last sample of a time series', SHAPED),

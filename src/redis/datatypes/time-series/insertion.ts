@@ -1,20 +1,15 @@
 /** Adds a sample to a series, as its retention, IGNORE and its duplicate policy allow, and applies its rules. */
-import { Failure, type Reply } from '../../../common/reply.ts';
+import type { Reply } from '../../../common/reply.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
 import { inRange } from '../../resp/parse/integer.ts';
 import type { Policy, Sample, Settings } from './layout.ts';
 import { failure } from './opening.ts';
 import { compactAppended, compactUpdated } from './rules/compaction.ts';
-import { isApart, type Named } from './rules/links.ts';
+import type { Named } from './rules/links.ts';
 
 const tooOld = failure('Timestamp is older than retention');
 const blocked = failure(
   'Error at upsert, update is not supported when DUPLICATE_POLICY is set to BLOCK mode, or either current or new value is NaN and DUPLICATE_POLICY is MAX/MIN/SUM',
-);
-
-export const ruleOutOfReach = new Failure(
-  'CROSSSLOT a compaction rule of this series has its destination in another slot: remove the rule with TS.DELETERULE',
-  'unsupported',
 );
 
 export interface Insertion {
@@ -29,7 +24,6 @@ export function insert(target: Named<WriteSet>, { sample, policy: given, event }
   const { name, series, data } = target;
   const { settings, last, rules } = series;
   const policy = given ?? settings.policy;
-  if (rules.some((rule) => isApart(target, rule))) return ruleOutOfReach;
   if (last !== undefined && policy === 'last' && isIgnored(sample, last, settings))
     return inRange(last.timestamp);
   if (last === undefined || sample.timestamp > last.timestamp) {

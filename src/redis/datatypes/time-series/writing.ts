@@ -10,7 +10,7 @@ import { wrongArity } from '../../resp/errors.ts';
 import { doubleOf } from '../../resp/parse/double.ts';
 import { isKeyword } from '../../resp/parse/keyword.ts';
 import { openIfOfType } from '../module-commands.ts';
-import { insert, ruleOutOfReach } from './insertion.ts';
+import { insert } from './insertion.ts';
 import type { Sample } from './layout.ts';
 import { existingAt, failure, seriesAt } from './opening.ts';
 import {
@@ -23,7 +23,7 @@ import {
 } from './options.ts';
 import { intervalIn } from './ranges/query.ts';
 import { compactDeleted } from './rules/compaction.ts';
-import { isApart, type Named } from './rules/links.ts';
+import type { Named } from './rules/links.ts';
 import { bucketOf } from './rules/rule.ts';
 import { Series } from './series.ts';
 
@@ -139,7 +139,6 @@ export const del: Write = (args, writeSet) => {
   const target = existingAt(args, writeSet);
   const { name, series } = target;
   const { rules, last, oldest } = series;
-  if (rules.some((rule) => isApart(target, rule))) return ruleOutOfReach;
   if (rules.some((rule) => bucketOf(interval.from, rule).start < oldest)) return beyondRetention;
   const count = series.delete(interval);
   if (count === 0 || last === undefined) return 0;

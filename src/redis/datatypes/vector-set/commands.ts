@@ -15,7 +15,7 @@ export const vectorSetCommands: readonly Row[] = [
   }),
   read('vsim', similar, 'Find the members of a vector set that are most similar to a vector', {
     shaped: true,
-    remark: 'compares every member, so the result is exact, and the time grows with the set',
+    remark: 'is exact below 1,000 members, and finds `COUNT` members with any filter',
   }),
   read('vlinks', links, 'List the neighbours of a member of a vector set', {
     shaped: true,

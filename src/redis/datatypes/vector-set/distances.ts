@@ -2,8 +2,10 @@
  * The cosine distance between stored vectors (`vectors.ts`): 0 for the same direction, and 2 for the opposite one. The
  * vectors are read where they lie on their pages, since a search compares every member.
  */
+import { viewOf } from '../../../common/util/short-copy.ts';
+import { setBitsIn } from '../../../common/util/bit-count.ts';
 import { COMPONENTS_AT, componentBytesOf, type Header, RANGE_AT, rangeIn } from './layout.ts';
-import { directionOf, INT8_MAX, viewOf } from './vectors.ts';
+import { directionOf, INT8_MAX } from './vectors.ts';
 
 const { fround, imul } = Math;
 
@@ -73,10 +75,4 @@ function bitDistanceFrom(header: Header, query: Buffer): Distance {
       different += setBitsIn(view.getInt32(at, true) ^ page.getInt32(from + at, true));
     return Math.min(2, fround((2 * different) / header.dimensions));
   };
-}
-
-function setBitsIn(word: number): number {
-  const pairs = word - ((word >>> 1) & 0x5555_5555);
-  const nibbles = (pairs & 0x3333_3333) + ((pairs >>> 2) & 0x3333_3333);
-  return imul((nibbles + (nibbles >>> 4)) & 0x0f0f_0f0f, 0x0101_0101) >>> 24;
 }

@@ -1,11 +1,11 @@
 /** Finds the members that are nearest to a query, by comparing it with every member. So the result is exact. */
+import { viewOf } from '../../../common/util/short-copy.ts';
 import { noteWork } from '../../../common/memory/drawing.ts';
 import type { PackedElements } from '../../keyspace/packed.ts';
 import { ResultBudget } from '../../keyspace/result-budget.ts';
 import { distanceFrom } from './distances.ts';
 import { vectorBytesOf } from './layout.ts';
 import type { VectorSet } from './vector-set.ts';
-import { viewOf } from './vectors.ts';
 
 export interface Search {
   /** A vector in the stored form. */

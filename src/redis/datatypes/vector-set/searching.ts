@@ -1,4 +1,5 @@
 /** VSIM and VLINKS, the commands that search a vector set. */
+import { key } from '../../../common/ids.ts';
 import { Double, Failure, Pairs, PerProtocol, type Reply } from '../../../common/reply.ts';
 import { flat } from '../../../common/util/add-to.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
@@ -11,13 +12,14 @@ import { similarityOf } from './distances.ts';
 import { filterOf } from './filter/evaluation.ts';
 import { parseFilter, type Program } from './filter/parser.ts';
 import { attributesIn } from './layout.ts';
+import { nearestByHints } from './hinted.ts';
 import { nearestIn, type Neighbour } from './nearest.ts';
 import { projected } from './projection.ts';
 import {
   invalidVector,
   otherDimensions,
   otherInputDimensions,
-  skipEf,
+  takeEf,
   takeNumbers,
 } from './vector-argument.ts';
 import { type VectorSet, vectorSetAt } from './vector-set.ts';
@@ -37,6 +39,8 @@ interface Options {
   count: number;
   distanceMax: number;
   filter: Program | undefined;
+  effort: number;
+  isExact: boolean;
 }
 
 /** `VSIM key ELE name | vector [option …]` */
@@ -48,10 +52,13 @@ export const similar: Read = (args, data) => {
   if (numbers instanceof Failure) return numbers;
   const options = optionsOf(parser);
   if (options instanceof Failure) return options;
-  const { count, distanceMax, filter } = options;
+  const { count, distanceMax, filter, effort, isExact } = options;
   const passes = filter && filterOf(filter, data.timer());
-  const found = nearestIn(set, { query: encodeVector(set.header, numbers), count, distanceMax, passes });
-  return replyOf(set, found, options);
+  const search = { query: encodeVector(set.header, numbers), count, distanceMax, passes };
+  const found = isExact
+    ? undefined
+    : nearestByHints(key(argument(args, 1)), data, set, { ...search, effort });
+  return replyOf(set, found ?? nearestIn(set, search), options);
 };
 
 function numbersOfMember(set: VectorSet, name: Buffer): Float32Array | Failure {
@@ -78,6 +85,8 @@ function optionsOf(parser: ArgumentParser): Options | Failure {
     count: USUAL_COUNT,
     distanceMax: Infinity,
     filter: undefined,
+    effort: 0,
+    isExact: false,
   };
   while (parser.hasMore) {
     if (parser.take('withscores')) options.withScores = true;
@@ -85,7 +94,7 @@ function optionsOf(parser: ArgumentParser): Options | Failure {
     else if (parser.take('count', 1)) options.count = parser.atLeast(1, invalidCount);
     else if (parser.take('epsilon', 1)) options.distanceMax = 2 * takeEpsilon(parser);
     else if (parser.take('filter', 1)) options.filter = parser.check(parseFilter(parser.bytes()));
-    else skipTuning(parser);
+    else takeTuning(parser, options);
   }
   return parser.finish(options);
 }
@@ -96,11 +105,12 @@ function takeEpsilon(parser: ArgumentParser): number {
   return Math.fround(epsilon);
 }
 
-/** These options trade time for recall in Redis, or choose a thread. They are checked, and have no effect. */
-function skipTuning(parser: ArgumentParser): void {
-  if (parser.take('ef', 1)) skipEf(parser);
+/** FILTER-EF and NOTHREAD are checked, and have no effect. */
+function takeTuning(parser: ArgumentParser, options: Options): void {
+  if (parser.take('ef', 1)) options.effort = takeEf(parser);
+  else if (parser.take('truth')) options.isExact = true;
   else if (parser.take('filter-ef', 1)) parser.atLeast(1, invalidFilterEf);
-  else if (parser.takeOneOf(['truth', 'nothread']) === undefined) parser.fail(invalidOption);
+  else if (!parser.take('nothread')) parser.fail(invalidOption);
 }
 
 function replyOf(
@@ -133,9 +143,9 @@ export const links: Read = (args, data) => {
   const query = set.get(own);
   if (query === undefined) return undefined;
   const count = set.header.links;
-  const others = nearestIn(set, { query, count: count + 1, distanceMax: Infinity, passes: undefined })
-    .filter(({ name }) => !name.equals(own))
-    .slice(0, count);
+  const search = { query, count: count + 1, distanceMax: Infinity, passes: undefined };
+  const found = nearestByHints(key(argument(args, 1)), data, set, { ...search, effort: 0 });
+  const others = (found ?? nearestIn(set, search)).filter(({ name }) => !name.equals(own)).slice(0, count);
   if (!withScores) return [others.map(({ name }) => name)];
   return [
     new Pairs(others.map(({ name, distance }) => [name, new Double(Math.fround(similarityOf(distance)))])),

@@ -1,9 +1,9 @@
 /** Reads the vector that VADD or VSIM is given: `FP32 bytes`, or `VALUES count number …`. */
+import { viewOf } from '../../../common/util/short-copy.ts';
 import { Failure } from '../../../common/reply.ts';
 import type { ArgumentParser } from '../../resp/parse/argument-parser.ts';
 import { doubleOf } from '../../resp/parse/double.ts';
 import { DIMENSIONS_MAX, type Header } from './layout.ts';
-import { viewOf } from './vectors.ts';
 
 export const invalidVector = new Failure('ERR invalid vector specification');
 
@@ -41,7 +41,8 @@ function numbersIn(bytes: Buffer): Float32Array | undefined {
   return new Float32Array(count).map((_, index) => view.getFloat32(4 * index, true));
 }
 
-/** Checks the value of EF. It tunes the search in Redis' graph, and so has no effect here. */
-export function skipEf(parser: ArgumentParser): void {
-  if (parser.atLeast(1, invalidEf) > EF_MAX) parser.fail(invalidEf);
+export function takeEf(parser: ArgumentParser): number {
+  const ef = parser.atLeast(1, invalidEf);
+  if (ef > EF_MAX) parser.fail(invalidEf);
+  return ef;
 }

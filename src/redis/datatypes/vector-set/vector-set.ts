@@ -3,6 +3,8 @@ import { key } from '../../../common/ids.ts';
 import type { CollectionStorage } from '../../keyspace/collection-storage.ts';
 import { DAMAGED } from '../../keyspace/command-error.ts';
 import { argument, type Data } from '../../keyspace/data.ts';
+import { PackedElements } from '../../keyspace/packed.ts';
+import type { PageId } from '../../keyspace/pages/page.ts';
 import { PagedItems, type Visited } from '../../keyspace/pages/items.ts';
 import { SortedRows } from '../sorted-rows.ts';
 import {
@@ -20,10 +22,12 @@ import { vectorSetType } from './type.ts';
 
 export class VectorSet {
   static readonly type = vectorSetType;
+  readonly #storage: CollectionStorage;
   readonly #rows: SortedRows;
   #header: Header | undefined;
 
   constructor(storage: CollectionStorage) {
+    this.#storage = storage;
     this.#rows = new SortedRows(storage);
   }
 
@@ -46,6 +50,12 @@ export class VectorSet {
     this.#header ??= stored && decodeHeader(stored);
     if (this.#header === undefined) throw DAMAGED;
     return this.#header;
+  }
+
+  /** The root page, if the set is on pages. */
+  get root(): PageId | undefined {
+    const { form } = this.#storage;
+    return form instanceof PackedElements ? undefined : form.elements.root;
   }
 
   /** The number of members that have attributes. */

@@ -9,13 +9,12 @@
  * Every step is rounded to 32 bits, and sums are grouped as in Redis. So the same VADD stores the same bytes in both,
  * which the comparison after a move relies on.
  */
+import { viewOf } from '../../../common/util/short-copy.ts';
 import { COMPONENTS_AT, type Header, normIn, RANGE_AT, rangeIn, vectorBytesOf } from './layout.ts';
 
 const { fround } = Math;
 
 export const INT8_MAX = 127;
-
-export const viewOf = (bytes: Buffer): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
 
 /** `numbers` must have the set's dimensions. */
 export function encodeVector(header: Header, numbers: Float32Array): Buffer {

@@ -27,7 +27,7 @@ import {
   invalidVector,
   otherDimensions,
   otherInputDimensions,
-  skipEf,
+  takeEf,
   takeNumbers,
 } from './vector-argument.ts';
 import { vectorSetAt } from './vector-set.ts';
@@ -103,7 +103,7 @@ function optionsOf(parser: ArgumentParser): Options | Failure {
     else if (parser.take('q8')) quantization = 'int8';
     else if (parser.take('bin')) quantization = 'bin';
     else if (parser.take('setattr', 1)) attributes = parser.bytes();
-    else if (parser.take('ef', 1)) skipEf(parser);
+    else if (parser.take('ef', 1)) takeEf(parser);
     else if (parser.take('m', 1)) links = parser.atLeast(LINKS.least, invalidLinks);
     else if (!parser.take('cas')) parser.fail(invalidOption);
     if (links > LINKS.most) parser.fail(invalidLinks);

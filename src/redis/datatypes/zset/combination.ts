@@ -5,16 +5,9 @@
  */
 import { DistinctMembers } from '../distinct.ts';
 import { ResultBudget } from '../../keyspace/result-budget.ts';
-import type { Items } from '../../keyspace/pages/items.ts';
+import { eachIn, eachOfFirst, lookupIn, memberAt, type Operand } from '../operand.ts';
 import { inOrder } from './ordering.ts';
 import type { Scored } from './sorted-set.ts';
-
-/** An input: a sorted set, or a plain set whose members all have the score 1. */
-export interface Operand {
-  readonly size: number;
-  readonly members: Pick<Items<Scored>, 'every'>;
-  scoreOf(member: Buffer): number | undefined;
-}
 
 export interface WeightedSet {
   readonly set: Operand;
@@ -35,66 +28,62 @@ export const least: Aggregate = (total, score) => (score < total ? score : total
 export const greatest: Aggregate = (total, score) => (score > total ? score : total);
 
 const bySize = (sources: readonly WeightedSet[]): readonly WeightedSet[] =>
-  sources.toSorted((a, b) => a.set.size - b.set.size);
+  sources.toSorted((a, b) => a.set.members.size - b.set.members.size);
 
 export const union: Combine = (sources, aggregate) => {
   const distinct = new DistinctMembers(sources.map(({ set }) => set));
   const scores: number[] = [];
   for (const { set, weight } of bySize(sources))
-    set.members.every(({ member, score }) => {
-      const place = distinct.add(member);
-      const known = scores[place];
-      const weighted = numberOf(weight * score);
-      scores[place] = known === undefined ? weighted : aggregate(known, weighted);
+    eachIn(set, (_, page, place) => {
+      const index = distinct.add(set, page, place);
+      const known = scores[index];
+      const weighted = numberOf(weight * set.scoreAt(page, place));
+      scores[index] = known === undefined ? weighted : aggregate(known, weighted);
       return true;
     });
   return inOrder(distinct.members, scores);
 };
 
-/**
- * Passes each member of a result to `goesOn`, until that returns false. Iterates over one set, and looks its members up
- * in the others.
- */
-type Search = (
-  sources: readonly WeightedSet[],
-  aggregate: Aggregate,
-  goesOn: (found: Scored) => boolean,
-) => void;
+class Gathered {
+  readonly #members: Buffer[] = [];
+  readonly #scores: number[] = [];
+  readonly #budget = new ResultBudget();
 
-export const eachInAll: Search = (sources, aggregate, goesOn) => {
+  add(member: Buffer, score: number): true {
+    this.#budget.add(member.length, 1);
+    this.#members.push(member);
+    this.#scores.push(score);
+    return true;
+  }
+
+  sorted(): readonly Scored[] {
+    return inOrder(this.#members, this.#scores);
+  }
+}
+
+export const intersection: Combine = (sources, aggregate) => {
   const [smallest, ...others] = bySize(sources);
-  smallest?.set.members.every(({ member, score: first }) => {
-    let total = numberOf(smallest.weight * first);
-    for (const { set, weight } of others) {
-      const score = set.scoreOf(member);
+  if (smallest === undefined) return [];
+  const lookups = others.map(({ set, weight }) => ({ scoreAt: lookupIn(set, smallest.set), weight }));
+  const found = new Gathered();
+  eachIn(smallest.set, (set, page, place) => {
+    let total = numberOf(smallest.weight * set.scoreAt(page, place));
+    for (const { scoreAt, weight } of lookups) {
+      const score = scoreAt(page, place);
       if (score === undefined) return true;
       total = aggregate(total, weight * score);
     }
-    return goesOn({ member, score: total });
+    return found.add(memberAt(set, page, place), total);
   });
+  return found.sorted();
 };
 
-const eachOnlyInFirst: Search = ([first, ...others], _, goesOn) =>
-  first?.set.members.every(
-    (found) => others.some(({ set }) => set.scoreOf(found.member) !== undefined) || goesOn(found),
-  );
-
-const gathering =
-  (search: Search): Combine =>
-  (sources, aggregate) => {
-    const members: Buffer[] = [];
-    const scores: number[] = [];
-    const gathered = new ResultBudget();
-    search(sources, aggregate, ({ member, score }) => {
-      gathered.add(member.length, 1);
-      members.push(member);
-      scores.push(score);
-      return true;
-    });
-    return inOrder(members, scores);
-  };
-
-export const intersection = gathering(eachInAll);
-
 /** The members of the first set that are in no other set. */
-export const difference = gathering(eachOnlyInFirst);
+export const difference: Combine = (sources) => {
+  const found = new Gathered();
+  const sets = sources.map(({ set }) => set);
+  eachOfFirst(sets, 'none', (set, page, place) =>
+    found.add(memberAt(set, page, place), set.scoreAt(page, place)),
+  );
+  return found.sorted();
+};

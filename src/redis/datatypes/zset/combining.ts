@@ -9,17 +9,10 @@ import { read, type Row, write } from '../row.ts';
 import type { Write } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { isOfType } from '../../keyspace/entry.ts';
+import { countInAll, type Operand } from '../operand.ts';
 import { MemberSet } from '../set/member-set.ts';
 import { replyOf, store } from './replies.ts';
-import {
-  type Combine,
-  difference,
-  eachInAll,
-  intersection,
-  type Operand,
-  type WeightedSet,
-  union,
-} from './combination.ts';
+import { type Combine, difference, intersection, type WeightedSet, union } from './combination.ts';
 import { type CombinationOptions, combinationOptionsOf, type OptionName } from './combination-options.ts';
 import { SortedSet } from './sorted-set.ts';
 
@@ -57,19 +50,13 @@ function askedIn(
 }
 
 /** @throws CommandError if the key holds neither a set nor a sorted set. */
-function operandAt(name: Key, data: Data): Operand {
-  if (!isOfType(data.entry(name), MemberSet.type)) return data.open(name, SortedSet);
-  const set = data.open(name, MemberSet);
-  return {
-    size: set.size,
-    members: { every: (goesOn) => set.members.every((member) => goesOn({ member, score: 1 })) },
-    scoreOf: (member) => (set.has(member) ? 1 : undefined),
-  };
-}
+const operandAt = (name: Key, data: Data): Operand =>
+  (isOfType(data.entry(name), MemberSet.type) ? data.open(name, MemberSet) : data.open(name, SortedSet))
+    .operand;
 
 const withoutScores = (set: Operand): Operand => ({
-  size: set.size,
-  members: { every: (goesOn) => set.members.every(({ member }) => goesOn({ member, score: 1 })) },
+  ...set,
+  scoreAt: () => 1,
   scoreOf: (member) => (set.scoreOf(member) === undefined ? undefined : 1),
 });
 
@@ -92,9 +79,8 @@ const storer =
 const zintercard: Read = (args, data) => {
   const asked = askedIn(args.slice(1), data, { name: 'zintercard', accepted: ['limit'] });
   if (asked instanceof Failure) return asked;
-  let count = 0;
-  eachInAll(asked.sources, asked.aggregate, () => (count += 1) !== asked.limit);
-  return count;
+  const sets = asked.sources.map(({ set }) => set);
+  return countInAll(sets, asked.limit === 0 ? Infinity : asked.limit);
 };
 
 const WEIGHED = ['weights', 'aggregate'] as const;

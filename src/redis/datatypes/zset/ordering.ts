@@ -1,6 +1,7 @@
 /** Sorts members into sorted set order: by score, then lexicographically. */
 import { noteWork } from '../../../common/memory/drawing.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
+import { placesByNumber } from '../../../common/util/radix-sort.ts';
 import type { Scored } from './sorted-set.ts';
 
 /** The number of bytes that fit exactly into a double. */
@@ -19,17 +20,28 @@ export function inOrder(members: readonly Buffer[], scores: readonly number[]): 
     for (let at = shared; at < shared + START_BYTES; at += 1) start = start * 256 + (member[at] ?? 0);
     return start;
   });
-  const places = Array.from(members.keys()).sort((one, other) => {
-    noteWork();
-    const a = scores[one] ?? 0;
-    const b = scores[other] ?? 0;
-    if (a !== b) return a < b ? -1 : 1;
-    return (starts[one] ?? 0) - (starts[other] ?? 0) || Buffer.compare(memberAt(one), memberAt(other));
-  });
+  const places = placesByNumber(
+    new Uint32Array(scores.length).map((_, place) => leadOf(scores[place] ?? 0)),
+    (one, other) => {
+      const a = scores[one] ?? 0;
+      const b = scores[other] ?? 0;
+      if (a !== b) return a < b ? -1 : 1;
+      return (starts[one] ?? 0) - (starts[other] ?? 0) || Buffer.compare(memberAt(one), memberAt(other));
+    },
+  );
   return places.map((place) => {
     noteWork();
     return { member: memberAt(place), score: scores[place] ?? 0 };
   });
+}
+
+const double = new DataView(new ArrayBuffer(8));
+
+/** The first 32 bits of a score, in a form that sorts as the scores do. */
+function leadOf(score: number): number {
+  // Adding 0 turns -0 into 0.
+  double.setFloat64(0, score + 0);
+  return double.getInt32(0) ^ (score < 0 ? -1 : 1 << 31);
 }
 
 /** The length of the prefix that all members share. */

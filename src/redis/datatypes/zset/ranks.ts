@@ -21,14 +21,15 @@ export function rankOf(score: number, member = EMPTY): Buffer {
 export const scoreAt = (record: PackedElements, place: number): number =>
   record.bytes.readDoubleBE(record.startOf(place)) + 0;
 
-const turned = Buffer.alloc(SCORE_BYTES);
+const turned = new DataView(new ArrayBuffer(SCORE_BYTES));
 
 /** Decodes the score of the sort key that begins at offset `from`. */
 export function scoreIn(rank: Buffer, from = 0): number {
-  for (let at = 0; at < SCORE_BYTES; at += 1) turned[at] = rank[from + at] ?? 0;
-  turn(turned, (turned[0] ?? 0) < 0x80);
+  const flipped = (rank[from] ?? 0) < 0x80 ? 0xff : 0;
+  turned.setUint8(0, (rank[from] ?? 0) ^ (flipped | 0x80));
+  for (let at = 1; at < SCORE_BYTES; at += 1) turned.setUint8(at, (rank[from + at] ?? 0) ^ flipped);
   // An earlier version of Piazza stored -0 as bytes that decode to NaN.
-  return turned.readDoubleBE() || 0;
+  return turned.getFloat64(0) || 0;
 }
 
 /** Builds a sort key from an already encoded score and a member. */

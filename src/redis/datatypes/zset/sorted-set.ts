@@ -16,8 +16,9 @@ import {
   type Scan,
 } from '../../keyspace/pages/items.ts';
 import { listedTreeOf } from '../../keyspace/pages/large.ts';
-import { namedKey, nameIn } from '../../keyspace/pages/names.ts';
-import { memberIn, rankOf, rankWith, SCORE_BYTES, scoreAt, scoreIn } from './ranks.ts';
+import { namedKey, nameAt } from '../../keyspace/pages/names.ts';
+import { rankOf, rankWith, SCORE_BYTES, scoreAt, scoreIn } from './ranks.ts';
+import type { Operand } from '../operand.ts';
 import { removeRanks } from './trimming.ts';
 import { sortedSetType } from './type.ts';
 
@@ -46,14 +47,16 @@ const inRecord: ItemAt<Scored> = (record, place) => ({
   score: scoreAt(record, place),
 });
 
-const byRank: ItemAt<Scored> = (page, place) => {
-  const rank = page.textAt(place);
-  return { member: memberIn(rank), score: scoreIn(rank) };
-};
+const byRank: ItemAt<Scored> = (page, place) => ({
+  member: page.textAt(place, SCORE_BYTES),
+  score: scoreIn(page.bytes, page.textStartAt(place)),
+});
+
+const scoreByName: ItemAt<number> = (page, place) => scoreIn(page.bytes, page.valueStartAt(place));
 
 const byName: ItemAt<Scored> = (page, place) => ({
-  member: nameIn(page.textAt(place)),
-  score: scoreIn(page.valueAt(place)),
+  member: nameAt(page, place),
+  score: scoreByName(page, place),
 });
 
 export class SortedSet implements Elements {
@@ -73,6 +76,15 @@ export class SortedSet implements Elements {
     return form instanceof PackedElements
       ? new PagedItems(asOnePage(form), inRecord)
       : new PagedItems(listedTreeOf(form), byRank, SCORE_BYTES);
+  }
+
+  /** The set as an input of ZUNION and its relatives. */
+  get operand(): Operand {
+    const { form } = this.#storage;
+    const scoreOf: Operand['scoreOf'] = (member) => this.scoreOf(member);
+    return form instanceof PackedElements
+      ? { members: asOnePage(form), tree: undefined, scoreAt, scoreOf }
+      : { members: form.elements, tree: form.elements, scoreAt: scoreByName, scoreOf };
   }
 
   /** One step of a scan over the members. */

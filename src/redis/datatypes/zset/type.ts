@@ -12,7 +12,7 @@ import { SCORED_TEXTS } from '../../keyspace/record.ts';
 import { doubleText } from '../../../common/libc/numbers.ts';
 import type { TypeDescriptor } from '../descriptor.ts';
 import { batchesOf, inStoredOrder } from '../restore-commands.ts';
-import { memberIn, rankOf, scoreAt, scoreIn } from './ranks.ts';
+import { rankOf, SCORE_BYTES, scoreAt, scoreIn } from './ranks.ts';
 import { sortedSetRdb } from './rdb.ts';
 import { inOrder } from './record-order.ts';
 import { RECORD_CODES } from '../../keyspace/record-codes.ts';
@@ -48,9 +48,8 @@ export const sortedSetType: TypeDescriptor<'zset'> = {
     isListedByIndex: true,
     copies: 2,
     decode(page, place, texts, scores) {
-      const rank = page.textAt(place);
-      texts.push(memberIn(rank));
-      scores.push(scoreIn(rank));
+      texts.push(page.textAt(place, SCORE_BYTES));
+      scores.push(scoreIn(page.bytes, page.textStartAt(place)));
     },
   },
   rdb: sortedSetRdb,

@@ -7,24 +7,28 @@
  *                  │                └─► refused ─► a pause ───────────────────────────────────────┤
  *                  └──────────────────────── unless its time is over ◄────────────────────────────┘
  *
- * This file decides how a wait ends. Commands and replies are handled by `blocking-command.ts`.
+ * This file decides how a wait ends. Commands and replies are handled by `blocking-command.ts`, and keys of several
+ * partitions by `spanning-wait.ts`.
  *
  * Invariants
  *   1. A client gets a timeout reply only after an owner has run its command and found no data.
  *   2. A connected client is not released until its pending wait has returned, since that may bring an element.
  */
+import type { Key } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import type { Clock } from '../../../common/runner.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
-import { type BlockedRequest, type Ending, PAUSE_MS } from './request.ts';
-import { RetryingClients } from './retrying-clients.ts';
+import { type Ending, PAUSE_MS } from './request.ts';
 import type { Interruption, SuspendedCommand } from '../../resp/suspension/suspended-command.ts';
 import type { Finding } from '../../datatypes/blocking-rule.ts';
 
-export interface WaitingRequest extends Pick<
-  BlockedRequest,
-  'client' | 'keys' | 'endsWithKey' | 'timeoutMs' | 'end'
-> {
+export interface WaitingRequest {
+  readonly client: object;
+  readonly keys: readonly Key[];
+  /** Whether the deletion of one of the keys ends the wait. */
+  readonly endsWithKey: boolean;
+  /** 0 means no timeout. */
+  readonly timeoutMs: number;
   readonly suspended: SuspendedCommand;
   /** Whether an owner has run the command and found nothing to return. */
   readonly hasBlocked: boolean;
@@ -34,6 +38,7 @@ export interface WaitingRequest extends Pick<
   withdraw(): void;
   /** Ends the wait if its user may not run the command any more. */
   review?(): void;
+  end(ending: Ending): void;
 }
 
 interface Blocked {
@@ -45,28 +50,24 @@ interface Blocked {
 }
 
 export class BlockedClients {
-  /** The clients that block by retrying their command, because no owner can queue their waits. */
-  readonly retrying: RetryingClients;
   readonly clock: Pick<Clock, 'after'>;
   readonly #blocked = new Map<object, Blocked>();
 
   constructor(clock: Pick<Clock, 'after'>) {
     this.clock = clock;
-    this.retrying = new RetryingClients(clock);
   }
 
   get size(): number {
-    return this.#blocked.size + this.retrying.size;
+    return this.#blocked.size;
   }
 
   /** The keys at which clients are blocked, and for each whether its deletion ends a wait. */
   get keys(): KeyMap<boolean> {
     const keys = new KeyMap<boolean>();
-    const requests = [...this.#blocked.values()].map(({ request }) => request);
-    for (const { keys: own, endsWithKey } of [...requests, ...this.retrying.requests])
-      for (const key of own) {
+    for (const { request } of this.#blocked.values())
+      for (const key of request.keys) {
         noteProgress();
-        keys.set(key, endsWithKey || keys.get(key) === true);
+        keys.set(key, request.endsWithKey || keys.get(key) === true);
       }
     return keys;
   }
@@ -93,7 +94,7 @@ export class BlockedClients {
    */
   unblock(client: object, isError: boolean): boolean {
     const blocked = this.#blocked.get(client);
-    if (blocked === undefined) return this.retrying.unblock(client, isError);
+    if (blocked === undefined) return false;
     this.#end(blocked, isError ? 'unblocked' : 'timeout');
     return true;
   }
@@ -103,12 +104,11 @@ export class BlockedClients {
    */
   #dismiss(client: object): void {
     const blocked = this.#blocked.get(client);
-    if (blocked === undefined) this.retrying.dismiss(client);
-    else this.#end(blocked, 'dismissed');
+    if (blocked !== undefined) this.#end(blocked, 'dismissed');
   }
 
   isWaiting(client: object): boolean {
-    return this.#blocked.has(client) || this.retrying.isWaiting(client);
+    return this.#blocked.has(client);
   }
 
   interrupt(client: object, why: Interruption): void {
@@ -121,7 +121,7 @@ export class BlockedClients {
   /** Drops a client that has disconnected. An element already popped for it is lost, as in Redis. */
   #forget(client: object): void {
     const blocked = this.#blocked.get(client);
-    if (blocked === undefined) return this.retrying.forget(client);
+    if (blocked === undefined) return;
     this.#leave(blocked, undefined);
     blocked.request.withdraw();
   }
@@ -140,7 +140,7 @@ export class BlockedClients {
   }
 
   #onFinding(blocked: Blocked, finding: Finding): void {
-    if (finding === 'answer' || finding === 'other-type') this.#leave(blocked, 'answered');
+    if (finding === 'answer') this.#leave(blocked, 'answered');
     else if (blocked.ending !== undefined) this.#giveUp(blocked, blocked.ending);
     else if (finding === 'nothing') this.#wait(blocked);
     else this.clock.after(PAUSE_MS, () => this.#wait(blocked));

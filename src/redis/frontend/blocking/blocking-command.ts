@@ -3,23 +3,23 @@
  * The command's `BlockingRule` (`datatypes/blocking-rule.ts`) describes how it blocks, and `blocked-clients.ts`
  * controls the timing.
  */
-import { beginsWith, isLostPartition, isUncertain, refusalIn } from '../../../common/fault.ts';
 import { type Key, keysIn } from '../../../common/ids.ts';
 import { invariant } from '../../../common/invariant.ts';
 import type { Mark } from '../../../common/mark.ts';
 import { Failure, Listing, NO_LIST, type Reply } from '../../../common/reply.ts';
+import type { Clock } from '../../../common/runner.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { keysOf } from '../../commands/check.ts';
 import { inDatabase } from '../../keyspace/database.ts';
-import { isWrongType } from '../../resp/errors.ts';
 import { commandOf, type CommandSpec } from '../../commands/registry.ts';
 import type { Ticket } from '../../resp/reply-queue.ts';
 import { type Request, requestOf } from '../../resp/request.ts';
 import { decodeReply } from '../../resp/scanner.ts';
 import type { BlockedClients, WaitingRequest } from './blocked-clients.ts';
-import type { BlockedRequest, Ending } from './request.ts';
+import type { Ending } from './request.ts';
+import { SpanningWait } from './spanning-wait.ts';
 import type { BlockingRule, Query, Finding } from '../../datatypes/blocking-rule.ts';
-import type { Command, Wait } from './wait.ts';
+import { type Command, findingOf, isOfWrites, type Wait } from './wait.ts';
 import { SuspendedCommand } from '../../resp/suspension/suspended-command.ts';
 import type { PolledClient } from '../../resp/suspension/hang-up.ts';
 
@@ -40,8 +40,8 @@ export interface BlockingClient extends PolledClient {
 export interface Router<C> {
   /** Sends a command to the owner, after all the client's earlier commands. The reply goes to `ticket`. */
   ask(client: C, spec: CommandSpec, request: Request, ticket: Ticket): void;
-  /** Whether the command runs over several partitions, so that no single owner can keep it waiting (Y13). */
-  spans?(client: C, command: Command): boolean;
+  /** A part for each partition in which the command blocks. Undefined if one partition has all its keys (Y10). */
+  partsOf?(client: C, command: Command): readonly Command[] | undefined;
   /**
    * Begins a wait at the owner, after all the client's earlier commands. Returns a function that withdraws the wait.
    */
@@ -80,6 +80,8 @@ export function block<C extends { readonly connection: BlockingClient }>(
   const command = { spec, args: args.map((arg) => Buffer.from(arg)) };
   const begin: Setup['begin'] = (sent, wait) =>
     inDatabase(connection, database, () => router.wait(client, sent, wait));
+  const partsOf: Setup['partsOf'] = (whole) =>
+    inDatabase(connection, database, () => router.partsOf?.(client, whole));
   const suspended = new SuspendedCommand(connection, (why) => {
     blocked.interrupt(connection, why);
     // An attempt is in flight. If it popped an element much later, the client might be gone and the element lost.
@@ -90,11 +92,12 @@ export function block<C extends { readonly connection: BlockingClient }>(
     timeoutMs,
     send,
     begin,
+    partsOf,
+    clock: blocked.clock,
     denial,
     suspended,
   });
-  if (router.spans?.(client, command) === true) blocked.retrying.begin(request);
-  else blocked.begin(request);
+  blocked.begin(request);
   // The client blocks only after the wait has begun, because a connection that is already closing interrupts at once.
   suspended.block();
   return true;
@@ -118,26 +121,21 @@ interface Setup {
   readonly timeoutMs: number;
   readonly send: Send;
   readonly begin: (command: Command, wait: Wait) => () => void;
+  readonly partsOf: (command: Command) => readonly Command[] | undefined;
+  readonly clock: Pick<Clock, 'after'>;
   /** The error if the client's user may not run this command any more. */
   readonly denial?: ((args: readonly Buffer[]) => Failure | undefined) | undefined;
 }
 
-class BlockingCommand implements WaitingRequest, BlockedRequest {
+class BlockingCommand implements WaitingRequest {
   readonly client: BlockingClient;
   readonly suspended: SuspendedCommand;
   readonly keys: readonly Key[];
-  readonly group: string | object;
   readonly endsWithKey: boolean;
   readonly timeoutMs: number;
-  readonly retryMs: number | undefined;
-  readonly isWokenBy: BlockedRequest['isWokenBy'];
   hasBlocked = false;
   readonly #spec: CommandSpec;
-  readonly #rule: BlockingRule;
-  /** All keys of the command, including those on which it does not block. */
-  readonly #allKeys: readonly Key[];
-  readonly #send: Send;
-  readonly #begin: Setup['begin'];
+  readonly #setup: Setup;
   readonly #denial: () => Failure | undefined;
   readonly #ticket: Ticket;
   #args: readonly Buffer[];
@@ -149,35 +147,27 @@ class BlockingCommand implements WaitingRequest, BlockedRequest {
   #isWithdrawn = false;
   /** Ends the wait that is under way. */
   #interrupt: () => void = () => undefined;
+  #spanning: SpanningWait | undefined;
 
-  constructor(
-    client: BlockingClient,
-    { spec, args }: Command,
-    { rule, timeoutMs, send, begin, denial, suspended }: Setup,
-  ) {
-    this.#allKeys = keysIn(client.database, keysOf(spec, args));
+  constructor(client: BlockingClient, { spec, args }: Command, setup: Setup) {
+    const { rule, timeoutMs, denial, suspended } = setup;
+    const named = keysIn(client.database, keysOf(spec, args));
     this.client = client;
     this.suspended = suspended;
-    this.keys = rule.keys?.(this.#allKeys) ?? this.#allKeys;
-    // With `wakes: 'all'`, each client gets its own queue, so that every change wakes it and it waits for nobody.
-    this.group = rule.wakes === 'all' ? this : (rule.queue?.(args) ?? spec.group);
+    this.keys = rule.keys?.(named) ?? named;
     this.timeoutMs = timeoutMs;
-    this.retryMs = rule.retryMs?.(args);
-    this.isWokenBy = rule.isWokenBy;
     this.endsWithKey = rule.endsWithKey === true;
     this.#spec = spec;
-    this.#rule = rule;
-    this.#send = send;
-    this.#begin = begin;
+    this.#setup = setup;
     this.#denial = () => denial?.(args);
     this.#ticket = client.defer(true);
     this.#args = args;
     this.#resolve = rule.resolve;
   }
 
-  ask(hear: (finding: Finding) => void, ready?: Key): void {
+  wait(hear: (finding: Finding) => void): void {
+    if (this.#resolve === undefined) return this.#waitResolved(hear);
     this.client.restartClock?.();
-    if (this.#resolve === undefined) return this.#attempt(hear, ready);
     // Send the queries that resolve the arguments without the command's tracking id (mark). Otherwise client-side
     // caching would conclude that the blocking command has run, and delay invalidations until its reply (M10).
     const { mark } = this.client;
@@ -190,11 +180,13 @@ class BlockingCommand implements WaitingRequest, BlockedRequest {
       }
       this.#args = resolved;
       this.#resolve = undefined;
-      this.#attempt(hear, ready);
+      this.#waitResolved(hear);
     });
   }
 
-  wait(hear: (finding: Finding) => void): void {
+  #waitResolved(hear: (finding: Finding) => void): void {
+    const parts = this.#setup.partsOf({ spec: this.#spec, args: this.#args });
+    if (parts !== undefined) return this.#waitInParts(parts, hear);
     const heard = (finding: Finding): void => {
       this.hasBlocked ||= finding === 'nothing';
       hear(finding);
@@ -202,7 +194,7 @@ class BlockingCommand implements WaitingRequest, BlockedRequest {
     if (this.#spec.kind === 'write') return this.#waitAtOwner(heard);
     // Try a plain read first. A wait is sent like a write, with a sequence number for deduplication, whereas a read can
     // simply be repeated after any failure.
-    this.ask((finding) => {
+    this.#attempt((finding) => {
       this.hasBlocked ||= finding === 'nothing';
       if (finding !== 'nothing' || this.#isWithdrawn) heard(finding);
       else this.#waitAtOwner(heard);
@@ -211,11 +203,37 @@ class BlockingCommand implements WaitingRequest, BlockedRequest {
 
   withdraw(): void {
     this.#isWithdrawn = true;
+    this.#spanning?.withdraw();
     this.#interrupt();
   }
 
   review(): void {
-    if (this.#denial() !== undefined) this.#interrupt();
+    const denial = this.#denial();
+    if (denial === undefined) return;
+    this.#spanning?.fail(denial);
+    this.#interrupt();
+  }
+
+  #waitInParts(parts: readonly Command[], hear: (finding: Finding) => void): void {
+    const spanning: SpanningWait = new SpanningWait(
+      {
+        clock: this.#setup.clock,
+        isRead: this.#spec.kind === 'read',
+        client: this.suspended,
+        begin: this.#setup.begin,
+        attempt: (then) => this.#attempt(then),
+        end: (finding, failure) => {
+          if (failure !== undefined) this.#tell = () => this.#ticket.answer(failure);
+          this.hasBlocked = spanning.hasBlocked;
+          hear(finding);
+        },
+      },
+      parts,
+    );
+    this.#spanning = spanning;
+    spanning.begin();
+    if (this.#isWithdrawn) spanning.withdraw();
+    this.review();
   }
 
   #waitAtOwner(hear: (finding: Finding) => void): void {
@@ -233,7 +251,7 @@ class BlockingCommand implements WaitingRequest, BlockedRequest {
       this.#since = since;
       this.hasBlocked = true;
     };
-    const interrupt = this.#begin(
+    const interrupt = this.#setup.begin(
       { spec: this.#spec, args: this.#args },
       { since: this.#since, blocked, outcome },
     );
@@ -258,12 +276,6 @@ class BlockingCommand implements WaitingRequest, BlockedRequest {
     };
   }
 
-  probe(hear: (isEmpty: boolean | undefined) => void): void {
-    const { probe } = this.#rule;
-    if (probe === undefined || this.#resolve !== undefined) hear(undefined);
-    else probe(this.#allKeys, this.#query, hear);
-  }
-
   end(ending: Ending): void {
     if (ending !== 'answered') this.client.restartClock?.();
     if (ending === 'answered') this.#tell();
@@ -271,34 +283,20 @@ class BlockingCommand implements WaitingRequest, BlockedRequest {
     release(this, this.#ticket, ending);
   }
 
-  /**
-   * Partitions report their changes in any order, so a command on several is retried `withAllKeys`, which keeps the
-   * keys' priority. It names only the ready key if another one has the wrong type.
-   */
-  #attempt(hear: (finding: Finding) => void, ready: Key | undefined, withAllKeys = true): void {
-    const { retry, onWrongType } = this.#rule;
-    const ticket = this.#ticketFor((reply) => {
-      const finding = findingOf(reply);
-      if (finding !== 'other-type' || ready === undefined) hear(finding);
-      else if (withAllKeys && retry !== undefined && !this.suspended.isLeaving)
-        this.#attempt(hear, ready, false);
-      else if (onWrongType === undefined) hear('answer');
-      else onWrongType(this.#allKeys, this.#query, hear);
-    });
+  #attempt(hear: (finding: Finding) => void): void {
+    this.client.restartClock?.();
+    const ticket = this.#ticketFor((reply) => hear(findingOf(reply)));
     const denial = this.#denial();
-    if (denial !== undefined) return ticket.answer(denial);
-    const args =
-      ready === undefined || retry === undefined || withAllKeys ? this.#args : retry(this.#args, ready);
-    this.#send({ spec: this.#spec, args }, ticket);
+    if (denial === undefined) this.#setup.send({ spec: this.#spec, args: this.#args }, ticket);
+    else ticket.answer(denial);
   }
 
   readonly #query: Query = (name, args, hear) => {
     const arg = Buffer.from(name);
     const spec = commandOf(arg);
     invariant(spec !== undefined, `${name} is a command`);
-    // The query is not split, so that it sees all keys at one instant, or is refused like the command itself.
-    this.#send(
-      { spec: { ...spec, splits: undefined }, args: [arg, ...args] },
+    this.#setup.send(
+      { spec, args: [arg, ...args] },
       {
         answer: (reply) => hear(reply instanceof Listing ? reply.elements : reply),
         answerRaw: (raw) => hear(decodeReply(raw)),
@@ -306,21 +304,6 @@ class BlockingCommand implements WaitingRequest, BlockedRequest {
     );
   };
 }
-
-function findingOf(reply: Reply): Finding {
-  if (reply === undefined || reply === NO_LIST) return 'nothing';
-  if (!(reply instanceof Failure)) return 'answer';
-  if (isWrongType(reply)) return 'other-type';
-  const refusal = refusalIn(reply.text);
-  return refusal === undefined || refusal === 'MOVED' || isLostPartition(reply.text) ? 'answer' : 'refused';
-}
-
-/**
- * Whether the reply is an error that only writes get. A blocking read gets one because its wait is sent as a write; the
- * read can be repeated.
- */
-const isOfWrites = (reply: Reply): boolean =>
-  reply instanceof Failure && (isUncertain(reply) || beginsWith(reply, 'ABORTED '));
 
 const MINUS = 0x2d;
 

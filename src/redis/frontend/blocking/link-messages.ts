@@ -3,16 +3,17 @@
  * "delivery" is the numbered reply that the owner sends when it serves a waiter.
  *
  *     PIAZZA BLOCK id since command …    ─► its reply, or the time since which it waits
+ *     PIAZZA AWAIT id since command …    ─► OK if it would find something, or that time. It takes nothing (Y10)
  *     PIAZZA DELIVERED partition         ─► the number of the last delivery
  *     PIAZZA UNBLOCKALL partition heard  ─► deliveries after `heard`, the last number, and whether all were kept
- *     PIAZZA UNBLOCK id                     cancels this waiter
+ *     PIAZZA UNBLOCK id                     cancels this waiter, or ends its claim
  *     PIAZZA SERVED [partition number]      the gateway is alive, and has the deliveries up to this number
  *
- * The first three commands are writes with sequence numbers. The last two are sent at once, and may overtake them. The
+ * The first four commands are writes with sequence numbers. The last two are sent at once, and may overtake them. The
  * owner sends unsolicited *notices* as RESP pushes, so they are not mistaken for replies.
  */
 import { type Partition, partition } from '../../../common/ids.ts';
-import { isList, type Reply } from '../../../common/reply.ts';
+import { isList, type Reply, Simple } from '../../../common/reply.ts';
 import { decodeReply } from '../../resp/scanner.ts';
 import { encodeReply } from '../../resp/writer.ts';
 
@@ -25,8 +26,6 @@ export type Notice =
   | { readonly kind: 'indexed'; readonly partition: Partition }
   /** The gateway should send the catalog of search indexes to all slaves (Q21). */
   | { readonly kind: 'catalog'; readonly partition: Partition }
-  /** Attempts of cross-partition transactions that any gateway should end (Y7), as encoded `ORPHANS`. */
-  | { readonly kind: 'orphans'; readonly partition: Partition; readonly bytes: Buffer }
   /** A delivery. `bytes` encodes a list of the waiter's id and its reply. `number` is 0 if the reply is not cached. */
   | {
       readonly kind: 'served';
@@ -35,12 +34,15 @@ export type Notice =
       readonly bytes: Buffer;
     };
 
+/** What is delivered to a waiter of `PIAZZA AWAIT` in its turn. */
+export const WOKEN = new Simple('WOKEN');
+
 const PUSH = 0x3e;
 
 export const isNotice = (raw: Buffer): boolean => raw[0] === PUSH;
 
 export function encodeNotice(notice: Notice): Buffer {
-  const payload = 'bytes' in notice ? ['number' in notice ? notice.number : 0, notice.bytes] : [];
+  const payload = 'bytes' in notice ? [notice.number, notice.bytes] : [];
   const raw = encodeReply([Buffer.from(notice.kind), notice.partition, ...payload], 2);
   raw[0] = PUSH;
   return raw;
@@ -55,9 +57,7 @@ export function decodeNotice(raw: Buffer): Notice | undefined {
   if (kind === 'probe' || kind === 'dropped' || kind === 'indexed' || kind === 'catalog')
     return { kind, partition: partition(index) };
   if (typeof number !== 'number' || !Buffer.isBuffer(bytes)) return undefined;
-  return kind === 'served' || kind === 'orphans'
-    ? { kind, partition: partition(index), number, bytes }
-    : undefined;
+  return kind === 'served' ? { kind, partition: partition(index), number, bytes } : undefined;
 }
 
 /** Splits the bytes of a delivery. */

@@ -64,14 +64,6 @@ const MINUS = 0x2d;
 /** How many bytes of an error are decoded: enough to identify it. */
 const ERROR_BYTES_READ = 80;
 
-/** The client that sent a command. */
-export interface Caller {
-  readonly id: number;
-  readonly remoteAddress: string;
-  readonly name: string;
-  readonly user: { readonly name: string } | undefined;
-}
-
 export class CommandStats {
   readonly counts = new ResetCounts();
   readonly largeRequests = new SlowLog();
@@ -89,9 +81,6 @@ export class CommandStats {
   /** The counts of errors that a user has worded. Only INFO shows them under their own codes, as in Redis. */
   readonly #ofUsers = new Map<string, number>();
   readonly #unknown = new Map<string, number>();
-  /** Called for each error reply, so that the slave or gateway can react to it. */
-  onError: ((client: Caller, args: readonly Buffer[], text: string) => void) | undefined;
-
   /** If set, called for every reply. `raw` is the reply's RESP form, if already encoded. */
   onReply: ((args: readonly Buffer[], reply: Reply, raw: Buffer | undefined) => void) | undefined;
   /** Set while HOTKEYS tracks. */
@@ -220,17 +209,22 @@ export class CommandStats {
     this.#unknown.set(name, (this.#unknown.get(name) ?? 0) + 1);
   }
 
-  /** The sections for INFO. */
+  /** The sections for INFO. Those with a field for each command are empty: `whole-info.ts` fills them on demand. */
   info(): readonly InfoSection[] {
     const all = new Map(this.#errors);
     for (const [code, count] of [...this.#caught, ...this.#ofUsers]) countCode(all, code, count);
     const errors = [...all].sort();
     return [
       ['Stats', [['total_error_replies', errors.reduce((sum, [, count]) => sum + count, 0)]]],
-      ['Commandstats', names.flatMap((name, place) => this.#fieldOf(name, place))],
+      ['Commandstats', []],
       ['Errorstats', errors.map(([code, count]) => [`errorstat_${code}`, `count=${count}`])],
-      ['Latencystats', latencyFields(this.histograms, this.percentiles)],
+      ['Latencystats', []],
     ];
+  }
+
+  /** The fields of `Commandstats`. */
+  get commandFields(): readonly InfoField[] {
+    return names.flatMap((name, place) => this.#fieldOf(name, place));
   }
 
   #fieldOf(name: string, place: number): readonly InfoField[] {

@@ -267,17 +267,23 @@ const SEARCH_ARGS = ['search', 'modules', 'everything'];
 const SPECIAL = new Set(['commandstats', 'latencystats']);
 
 /**
- * The text of INFO. `wanted` are the names of the sections that the client asked for, in upper or lower case. Without
- * any it is `default`.
+ * Whether INFO prints a section. `wanted` are the names of the sections that the client asked for, in upper or lower
+ * case. Without any it is `default`.
  */
-export function renderInfo(sections: readonly InfoSection[], wanted: readonly string[]): string {
+export function sectionFilterOf(wanted: readonly string[]): (title: string) => boolean {
   const args = new Set(wanted.map((arg) => arg.toLowerCase()));
   const isAll = [...args].some((arg) => ALL_ARGS.has(arg));
   const isDefault = args.size === 0 || args.has('default');
   const isImplied = (name: string): boolean =>
     isOfSearch(name) ? SEARCH_ARGS.some((arg) => args.has(arg)) : isAll || (isDefault && !SPECIAL.has(name));
+  return (title) => args.has(title.toLowerCase()) || isImplied(title.toLowerCase());
+}
+
+/** The text of INFO, with the sections that `sectionFilterOf` chooses. */
+export function renderInfo(sections: readonly InfoSection[], wanted: readonly string[]): string {
+  const isWanted = sectionFilterOf(wanted);
   return sections
-    .filter(([name]) => args.has(name.toLowerCase()) || isImplied(name.toLowerCase()))
+    .filter(([title]) => isWanted(title))
     .map(
       ([name, fields]) => `# ${name}\r\n${fields.map(([field, value]) => `${field}:${value}\r\n`).join('')}`,
     )

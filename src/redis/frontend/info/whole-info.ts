@@ -4,7 +4,7 @@ import { blockingKeysOf, withKeysOnce } from './blocking-keys.ts';
 import { latencyFields } from './command-stats.ts';
 import type { InfoSection } from './info.ts';
 import { type LatencyHistogram, mergedHistograms } from './latency-histogram.ts';
-import { fieldsOf, mergedInfo } from './merged-info.ts';
+import { mergedInfo } from './merged-info.ts';
 import type { Details, Report } from './report.ts';
 
 const LONG_SECTIONS: readonly string[] = ['Commandstats', 'Latencystats'];
@@ -13,15 +13,14 @@ const bucketsOf = ({ stats }: SessionDeps): Details['histograms'] =>
   Array.from(stats.histograms, ([command, { buckets }]) => [command, buckets]);
 
 export function ownReport(deps: SessionDeps, hasDetails: boolean): Report {
-  const all = deps.info();
-  const sections = all.filter(([title]) => !LONG_SECTIONS.includes(title));
+  const sections = deps.info().filter(([title]) => !LONG_SECTIONS.includes(title));
   const blockingKeys = blockingKeysOf(deps.blocked);
   if (!hasDetails) return { sections, blockingKeys };
   const { spikes } = deps.latencyMonitor;
   return {
     sections,
     blockingKeys,
-    details: { commands: fieldsOf(all, 'Commandstats'), histograms: bucketsOf(deps), spikes },
+    details: { commands: deps.stats.commandFields, histograms: bucketsOf(deps), spikes },
   };
 }
 
@@ -32,11 +31,21 @@ export function histogramsOf(deps: SessionDeps): ReadonlyMap<string, LatencyHist
     : mergedHistograms([...bucketsOf(deps), ...elsewhere]);
 }
 
-export function wholeInfo(deps: SessionDeps): readonly InfoSection[] {
+/** The long sections, which have a field for each command, are built only if `isWanted` holds for their titles. */
+export function wholeInfo(
+  deps: SessionDeps,
+  isWanted: (title: string) => boolean = () => false,
+): readonly InfoSection[] {
   const { otherReports, stats } = deps;
-  if (otherReports === undefined) return deps.info();
-  return mergedInfo(deps.info(), otherReports.all).map(([title, fields]) => {
-    if (title === 'Latencystats') return [title, latencyFields(histogramsOf(deps), stats.percentiles)];
+  const own = deps
+    .info()
+    .filter(([title]) => !LONG_SECTIONS.includes(title) || isWanted(title))
+    .map(([title, fields]): InfoSection => {
+      if (title === 'Latencystats') return [title, latencyFields(histogramsOf(deps), stats.percentiles)];
+      return [title, title === 'Commandstats' ? stats.commandFields : fields];
+    });
+  if (otherReports === undefined) return own;
+  return mergedInfo(own, otherReports.all).map(([title, fields]) => {
     if (title !== 'Clients') return [title, fields];
     return [title, withKeysOnce(fields, [...blockingKeysOf(deps.blocked), ...otherReports.blockingKeys])];
   });

@@ -14,9 +14,6 @@ import { isMarkOf, markIn } from '../../../common/mark.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import type { Reply } from '../../../common/reply.ts';
 
-/** Approximately the memory that a key's name needs while it waits. */
-export const weightOfKey = ({ length }: Key): number => 64 + length;
-
 const CHANGES = Buffer.from('changes');
 
 /**

@@ -75,6 +75,11 @@ export class Publishers {
     return true;
   }
 
+  /** Whether the client has messages that wait for its earlier commands. */
+  hasWaiting(client: Publisher): boolean {
+    return this.#lines.size > 0 && this.#lines.has(client);
+  }
+
   /** Runs and answers PUBLISH. */
   publish(client: Publisher, message: Message): void {
     if (client.pending > 0) {

@@ -105,11 +105,6 @@ export class Subscribers implements SubscriberSet {
 
   /** Whether any client of this process wants to know about changes of keys. */
   get wantsChanges(): boolean {
-    return this.wantsAllChanges || this.blocked.retrying.size > 0;
-  }
-
-  /** Like `wantsChanges`, but ignores blocked clients, which need only the changes of their own keys. */
-  get wantsAllChanges(): boolean {
     return this.tracking.isFollowed || this.#channels.keyEvents > 0;
   }
 
@@ -260,12 +255,8 @@ export class Subscribers implements SubscriberSet {
   /** Handles the key changes that a slave reports. */
   changed(all: readonly KeyChange[], origin = HERE): void {
     if (this.tracking.isFollowed) this.tracking.changed(all, origin);
-    const { retrying } = this.blocked;
-    if (retrying.size === 0 && this.#channels.keyEvents === 0) return;
-    const changes = all.filter((change) => !isSwap(change) && !isReport(change));
-    if (all.some(isSwap)) retrying.wake();
-    retrying.changed(changes.filter(({ events }) => events[0] !== 'keymiss'));
-    if (this.#channels.keyEvents > 0) this.#notify(changes);
+    if (this.#channels.keyEvents > 0)
+      this.#notify(all.filter((change) => !isSwap(change) && !isReport(change)));
   }
 
   #notify(changes: readonly KeyChange[]): void {
@@ -279,10 +270,9 @@ export class Subscribers implements SubscriberSet {
     }
   }
 
-  /** Invalidates all client caches and retries blocked clients, because changes may have been missed. */
+  /** Invalidates all client caches, because changes may have been missed. */
   missed(): void {
     this.tracking.forgetAll();
-    this.blocked.retrying.wake();
   }
 
   /** Whether the user is permitted to receive all the push messages that this client gets. */

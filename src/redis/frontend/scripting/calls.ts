@@ -26,13 +26,13 @@ import {
   isOnOnlyPartition,
 } from '../../commands/registry.ts';
 import { isKeyword } from '../../resp/parse/keyword.ts';
-import { runPart } from '../../commands/part.ts';
+import { type Part, runPart } from '../../commands/part.ts';
 import { KNOWN_MAX } from '../../lua/command-args.ts';
 import { denialOf, denialText, refusalOf } from '../../acl/permission.ts';
 import type { Place } from '../../acl/databases.ts';
 import type { Names } from '../../keyspace/rights.ts';
 import { isPublish } from '../pubsub/transactions.ts';
-import type { RunObserver } from './run-observer.ts';
+import type { ObservedCall, RunObserver } from './run-observer.ts';
 
 const unknown = new Failure('ERR Unknown command called from script', 'unsupported');
 const wrongCount = new Failure('ERR Wrong number of args calling command from script');
@@ -66,10 +66,17 @@ export interface CallsOptions {
   readonly named: readonly Buffer[];
   /** Called with the keys of each command before it runs. */
   readonly onKeys: ((keys: readonly Key[]) => void) | undefined;
+  /** Runs a command on data, in place of `runPart`. */
+  readonly run: ((part: Part, own: WriteSet) => Reply) | undefined;
 }
 
 /** What a command does with data. */
 type Access = 'none' | 'read' | 'write';
+
+/** A command that the script may run. */
+interface Call extends ObservedCall {
+  readonly access: Access;
+}
 
 /** Runs a script's commands on its write set. */
 export class CallRunner {
@@ -99,13 +106,15 @@ export class CallRunner {
     return user === undefined || denialOf(user, checked.spec, args, this.#place) === undefined;
   }
 
-  call(args: readonly Buffer[], protocol: 2 | 3): Reply {
-    const reply = this.#replyTo(args, protocol);
+  /** Runs what `admit` has returned. If this throws `Missing`, nothing has happened, and it may be called again. */
+  answer(call: Call | Failure, protocol: 2 | 3): Reply {
+    const reply = call instanceof Failure ? call : this.#observed(call, protocol);
     this.errors.note(reply);
     return reply;
   }
 
-  #replyTo(sentArgs: readonly Buffer[], protocol: 2 | 3): Reply {
+  /** Checks a command, and returns it or its refusal. */
+  admit(sentArgs: readonly Buffer[]): Call | Failure {
     const args = this.#options.names.realOf(sentArgs);
     if (args === undefined) return this.#refuse([], unknown);
     const checked = checkCommand(args);
@@ -116,11 +125,13 @@ export class CallRunner {
     const refusal = this.#refusalOf(spec, args) ?? this.#obstacleTo(spec, args, access);
     if (refusal === onlyReads) this.#options.onWrite?.();
     if (refusal !== undefined) return this.#refuse(args, refusal);
+    return { spec, args, database: this.#database, access };
+  }
+
+  #observed(call: Call, protocol: 2 | 3): Reply {
     const { observer } = this.#options;
-    if (observer === undefined) return this.#run(spec, args, access, protocol);
-    return observer.around({ spec, args, database: this.#database }, () =>
-      this.#run(spec, args, access, protocol),
-    );
+    if (observer === undefined) return this.#run(call, protocol);
+    return observer.around(call, () => this.#run(call, protocol));
   }
 
   #refuse(args: readonly Buffer[], refusal: Failure): Failure {
@@ -139,14 +150,15 @@ export class CallRunner {
     return isMeant && !this.#hasWritten ? refusalToGrow : undefined;
   }
 
-  #run(spec: CommandSpec, args: readonly Buffer[], access: Access, protocol: 2 | 3): Reply {
-    if (access === 'none') return this.#beside(spec, args);
-    return replyIn(protocol, this.#onData(spec, args, access === 'write'));
+  #run(call: Call, protocol: 2 | 3): Reply {
+    if (call.access === 'none') return this.#beside(call.spec, call.args);
+    return replyIn(protocol, this.#onData(call, call.access === 'write'));
   }
 
-  #onData(spec: CommandSpec, args: readonly Buffer[], isWrite: boolean): Reply {
+  #onData(part: Part, isWrite: boolean): Reply {
     this.#hasWritten ||= isWrite;
-    const reply = runPart(this.#writeSet, { spec, args, database: this.#database });
+    const { run } = this.#options;
+    const reply = run === undefined ? runPart(this.#writeSet, part) : run(part, this.#writeSet);
     this.hasChanged ||= isWrite && !(reply instanceof Failure);
     return reply;
   }

@@ -17,7 +17,6 @@ import type { Key } from '../../../common/ids.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import type { ScriptErrors } from '../../../common/script-errors.ts';
 import type { ClusterSettings } from '../../../common/view.ts';
-import { below } from '../../../common/util/prng.ts';
 import { oom } from '../../resp/errors.ts';
 import { keysOf } from '../../commands/check.ts';
 import { VALUE_BYTES_MAX, withSpare } from '../../../common/limits.ts';
@@ -27,10 +26,11 @@ import type { WriteSet, Scripts } from '../../keyspace/write-set.ts';
 import { Exhausted, scriptMeterOf } from '../../lua/limits.ts';
 import type { LibraryFunction } from '../../lua/library.ts';
 import type { Script } from '../../lua/script.ts';
+import type { Suspendable } from '../../lua/suspension.ts';
 import type { Ending, Task } from '../../lua/task.ts';
 import { ANYWHERE, CallRunner, type CallsOptions, type Server } from './calls.ts';
 import { PUBLISHING_SHA } from '../pubsub/transactions.ts';
-import { hasOwnError, isKept, killed } from './outcomes.ts';
+import { hasOwnError, isKept, killed, type Outcome, refused } from './outcomes.ts';
 import { noLibraries, compiledAgain } from './libraries.ts';
 import { Interruption, LongScripts, type ScriptKind } from './long-scripts.ts';
 import { Cooldown } from './cooldown.ts';
@@ -46,7 +46,8 @@ import {
   scriptArgsIn,
   shaIn,
 } from './script-args.ts';
-import { type Clocks, timerOf } from './time-limit.ts';
+import { inSlices, stepwiseCallOf } from './stepwise.ts';
+import { type Clocks, Stopwatch, timerOf } from './time-limit.ts';
 import { UndoneScripts } from './undone-scripts.ts';
 import { noGoodReplicas } from '../../../common/fault.ts';
 import { REAL_NAMES } from '../../commands/command-names.ts';
@@ -64,13 +65,15 @@ export interface InterpreterOptions extends Clocks {
   readonly translates?: boolean;
 }
 
-interface RunOptions extends Partial<Pick<CallsOptions, 'onKeys' | 'onWrite' | 'refusalToGrow'>> {
+interface RunOptions extends Partial<Pick<CallsOptions, 'onKeys' | 'onWrite' | 'refusalToGrow' | 'run'>> {
   readonly timeMs: number;
   readonly errors?: ScriptErrors | undefined;
   /** Called at the time limit. It must throw, which aborts the script. */
   readonly onEnd: () => never;
   /** Called before running a script or function whose declared flags allow writes. */
   readonly onWriter?: (() => never) | undefined;
+  /** The clocks of a stepwise run. Other runs have none. */
+  readonly stopwatch?: Stopwatch;
 }
 
 /** The cluster's settings, as far as a trial run needs them. */
@@ -82,6 +85,15 @@ interface Timed {
   readonly args: readonly Buffer[];
   readonly wanted: Called;
   readonly isTimeOver: () => boolean;
+  readonly writeSet: WriteSet;
+  readonly options: RunOptions;
+}
+
+/** One run of a script, which is ready to begin. */
+interface Attempt {
+  readonly task: Task;
+  readonly calls: CallRunner;
+  readonly observer: RunObserver | undefined;
 }
 
 /** The script or function that a command calls, with its keys and arguments. */
@@ -89,16 +101,12 @@ interface Called extends ScriptArgs, Pick<CallsOptions, 'isReadOnly'> {
   readonly code: Script | LibraryFunction;
 }
 
-/** The write set of the command that runs a script, and the script's `own` part of it. */
-interface WriteSets {
-  readonly writeSet: WriteSet;
-  readonly own: WriteSet;
-}
-
-interface Outcome {
-  readonly reply: Reply;
-  /** Whether the script's changes stay. */
-  readonly isKept: boolean;
+export interface StepwiseOptions {
+  readonly timeMs: number;
+  readonly errors: ScriptErrors | undefined;
+  readonly refusalToGrow: Failure | undefined;
+  /** Runs a command on data, in place of `runPart`. If it throws `Missing`, it has had no effect. */
+  readonly run: (part: Part, own: WriteSet) => Reply;
 }
 
 const notFound = new Failure('ERR Function not found');
@@ -213,9 +221,27 @@ export class Interpreter {
           onWrite,
           onWriter: onWrite,
           onEnd: outOfTime,
-        });
+        }).reply;
       },
     };
+  }
+
+  /**
+   * Runs a script on borrowed data (`stepwise.ts`), and yields whenever `options.run` throws `Missing` (L15). The
+   * caller keeps the data's changes, and undoes them unless the outcome is kept. `writeSet` gets the script's messages,
+   * and the means to undo its changes to variables. Only one such run may be suspended at a time; `return` aborts it.
+   * @throws Missing where the script cannot be suspended, as in a metamethod or in a callback of `table.sort`.
+   * @throws Interruption for a long script, whose pause has begun. Run the same `args` array again after `cooldownMs`.
+   * @throws CommandError from `options.run`.
+   */
+  stepwise(
+    args: readonly Buffer[],
+    writeSet: WriteSet,
+    options: StepwiseOptions,
+  ): Generator<void, Outcome, void> {
+    const stopwatch = new Stopwatch(this.#options);
+    const work = this.#runStepwise(args, writeSet, { stopwatch, onEnd: outOfTime, ...options });
+    return inSlices(work, { args, stopwatch, cooldown: this.cooldown, long: this.long });
   }
 
   /** Starts a timer. The returned function says whether `timeMs` of processor time have been used. */
@@ -266,7 +292,7 @@ export class Interpreter {
         errors: settings?.scriptErrors,
         timeMs: BEGIN_MS,
       };
-      const reply = apart(true, () => this.#run(args, writeSet, options));
+      const { reply } = apart(true, () => this.#run(args, writeSet, options));
       return { kind: 'done', reply };
     } catch (error) {
       writeSet.undoVariables();
@@ -287,38 +313,50 @@ export class Interpreter {
     return { realOf: (args) => (commandOf(args[0] ?? EMPTY) === undefined ? names.realOf(args) : args) };
   }
 
-  #run(args: readonly Buffer[], writeSet: WriteSet, options: RunOptions): Reply {
+  /** Runs the script once. If this throws, `writeSet` is unchanged. */
+  #run(args: readonly Buffer[], writeSet: WriteSet, options: RunOptions): Outcome {
+    const timed = this.#timed(args, writeSet, options);
+    if (timed instanceof Failure) return refused(timed);
+    const own = writeSet.begin();
+    let outcome: Outcome | undefined;
+    try {
+      const attempt = this.#attemptOf(timed, own);
+      return (outcome = this.#outcomeOf(timed, attempt, timed.wanted.code.run(attempt.task)));
+    } finally {
+      settle(writeSet, own, outcome);
+    }
+  }
+
+  *#runStepwise(args: readonly Buffer[], writeSet: WriteSet, options: RunOptions): Suspendable<Outcome> {
+    const timed = this.#timed(args, writeSet, options);
+    if (timed instanceof Failure) return refused(timed);
+    const own = writeSet.begin();
+    let outcome: Outcome | undefined;
+    try {
+      const attempt = this.#attemptOf(timed, own);
+      return (outcome = this.#outcomeOf(timed, attempt, yield* timed.wanted.code.stepwise(attempt.task)));
+    } finally {
+      settle(writeSet, own, outcome);
+    }
+  }
+
+  /** Finds the script and starts its timer, or says why it may not begin. */
+  #timed(args: readonly Buffer[], writeSet: WriteSet, options: RunOptions): Timed | Failure {
     const wanted = this.#calledBy(args);
     if (wanted instanceof Failure) return wanted;
     const { code } = wanted;
     const { refusalToGrow } = options;
     if (declaresWrites(code)) options.onWriter?.();
     if (refusalToGrow !== undefined && mayNotBegin(code, refusalToGrow)) return refusalToGrow;
-    const isTimeOver = this.#timerFor(args, code, writeSet, options.timeMs);
-    if (isTimeOver instanceof Failure) return isTimeOver;
-    return this.#attempt({ args, wanted, isTimeOver }, writeSet, options);
+    const isTimeOver = this.#timerFor(args, code, writeSet, options);
+    return isTimeOver instanceof Failure ? isTimeOver : { args, wanted, isTimeOver, writeSet, options };
   }
 
-  /** Runs the script once. If this throws, `writeSet` is unchanged. */
-  #attempt(timed: Timed, writeSet: WriteSet, options: RunOptions): Reply {
-    const own = writeSet.begin();
-    let outcome: Outcome | undefined;
-    try {
-      outcome = this.#outcomeOf(timed, { writeSet, own }, options);
-    } finally {
-      if (outcome?.isKept !== true) writeSet.discard(own);
-    }
-    if (outcome.isKept) writeSet.adopt(own);
-    return outcome.reply;
-  }
-
-  #outcomeOf(
-    { args, wanted, isTimeOver }: Timed,
-    { writeSet, own }: WriteSets,
-    options: RunOptions,
-  ): Outcome {
+  /** `own` is the script's part of the command's write set. */
+  #attemptOf(timed: Timed, own: WriteSet): Attempt {
+    const { args, wanted, isTimeOver, writeSet, options } = timed;
     const { code } = wanted;
-    const { refusalToGrow, onKeys, onWrite, errors } = options;
+    const { refusalToGrow, onKeys, onWrite } = options;
     own.limitTo(isTimeOver);
     // The client's server has counted and shown a transaction's PUBLISH already.
     const observer =
@@ -333,11 +371,19 @@ export class Interpreter {
       onWrite,
       named: wanted.keys,
       onKeys,
+      run: options.run,
       refusalToGrow: overrides(code, refusalToGrow) ? undefined : refusalToGrow,
     });
-    const ending = calls.errors.attributed(
-      this.#call(wanted, calls, () => isTimeOver() && options.onEnd(), own),
-    );
+    return { task: this.#taskOf(timed, calls, own), calls, observer };
+  }
+
+  #outcomeOf(
+    { wanted: { code }, writeSet, options }: Timed,
+    { calls, observer }: Attempt,
+    ended: Ending,
+  ): Outcome {
+    const { onKeys, errors } = options;
+    const ending = calls.errors.attributed(ended);
     const hasFailedLate = calls.hasChanged && hasOwnError(ending);
     // If this run only serves to find the script's keys (`begin`), restart the script at an owner: only an owner knows
     // whether the messages that a failed script has published are kept.
@@ -348,29 +394,29 @@ export class Interpreter {
     return outcome;
   }
 
-  #call({ code, keys, args }: Called, calls: CallRunner, isOver: () => boolean, own: WriteSet): Ending {
-    const { repetition, random } = own;
-    const meter = this.#meter(isOver);
+  #taskOf({ wanted: { keys, args }, isTimeOver, options }: Timed, calls: CallRunner, own: WriteSet): Task {
+    const { stopwatch } = options;
+    const meter = this.#meter(() => isTimeOver() && options.onEnd());
     this.#runs += 1;
-    return code.run({
+    return {
       keys,
       args,
       meter,
-      // A run that may be repeated has a generator that repeats too (Y16).
-      seed: repetition === undefined ? this.#runs : below(random, 2 ** 31),
+      seed: this.#runs,
       hotRun: this.#options.translates === true ? HOT_RUN : undefined,
       redisVersion: this.redisVersion,
       call: (command, protocol) => {
-        const reply = calls.call(command, protocol);
+        const reply = calls.answer(calls.admit(command), protocol);
         meter.lookAtClock();
         return reply;
       },
+      callStepwise: stopwatch && stepwiseCallOf(calls, meter),
       onUndo: (undo) => own.onUndo(undo),
       onGrowth: this.#onGrowth,
       mayCall: (command) => calls.mayCall(command),
       log: this.#options.log,
-      processorMs: this.#options.processorMs ?? this.#options.clock,
-    });
+      processorMs: (stopwatch ?? this.#options).processorMs ?? this.#options.clock,
+    };
   }
 
   /**
@@ -381,18 +427,20 @@ export class Interpreter {
     args: readonly Buffer[],
     code: Called['code'],
     writeSet: WriteSet,
-    limitMs: number,
+    { timeMs: limitMs, stopwatch }: RunOptions,
   ): (() => boolean) | Failure {
     // A script replayed from a Redis has already completed there, so it must not be killed here.
     const isReplayed = writeSet.isFromSource || writeSet.user?.knowsRealNames === true;
     const runMs = isReplayed ? limitMs : this.long.begin(limitMs);
     if (runMs === 'killed') return killed[kindOf(code)];
-    const isRunOver = this.timer(runMs);
+    const clocks = stopwatch ?? this.#options;
+    const isRunOver = timerOf(clocks, runMs);
     const { deadline } = this.long;
     return () => {
-      if (deadline !== undefined && this.#options.clock() >= deadline) return true;
-      // In a transaction, the script has only the time that the earlier commands have left.
-      if (!isRunOver()) return writeSet.timer()();
+      if (deadline !== undefined && clocks.clock() >= deadline) return true;
+      // In a transaction, the script has only the time that the earlier commands have left. The write set's timer
+      // would count suspensions, so the caller of a stepwise run takes that into account in `timeMs`.
+      if (!isRunOver()) return stopwatch === undefined && writeSet.timer()();
       if (runMs === limitMs) return true;
       throw new Interruption({ kind: kindOf(code), name: nameOf(code), command: shownOf(args) }, runMs);
     };
@@ -433,6 +481,12 @@ export class Interpreter {
       isOver,
     });
   }
+}
+
+/** Keeps or undoes a script's `own` part of the write set. There is no outcome if the script was aborted. */
+function settle(writeSet: WriteSet, own: WriteSet, outcome: Outcome | undefined): void {
+  if (outcome?.isKept === true) writeSet.adopt(own);
+  else writeSet.discard(own);
 }
 
 /** Code that declares flags must have `no-writes` to be called by an `_RO` command. */

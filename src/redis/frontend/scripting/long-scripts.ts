@@ -121,10 +121,13 @@ export class LongScripts {
     return [...this.#open];
   }
 
-  /** Marks the start of a command's evaluation. Scripts that run outside `enter` and `leave` are never interrupted. */
-  enter(command: readonly Buffer[]): void {
+  /**
+   * Marks the start of a command's evaluation, or its resumption after `begun` of its scripts have begun. Scripts that
+   * run outside `enter` and `leave` are never interrupted.
+   */
+  enter(command: readonly Buffer[], begun = 0): void {
     this.#command = command;
-    this.#place = 0;
+    this.#place = begun;
   }
 
   /** The deadline of the current command. Undefined unless it has been interrupted before. */
@@ -132,7 +135,7 @@ export class LongScripts {
     return this.#command && this.#commands.get(this.#command)?.deadline;
   }
 
-  /** The command has run to its end. */
+  /** The command has run to its end, or is suspended. */
   leave(): void {
     if (this.#open.size > 0 && this.#forgetPresent()) this.onChange();
     this.#command = undefined;

@@ -5,6 +5,14 @@ import { Failure, type Reply } from '../../../common/reply.ts';
 import type { Ending } from '../../lua/task.ts';
 import type { ScriptKind } from './long-scripts.ts';
 
+export interface Outcome {
+  readonly reply: Reply;
+  /** Whether the script's changes stay. */
+  readonly isKept: boolean;
+}
+
+export const refused = (reply: Failure): Outcome => ({ reply, isKept: false });
+
 /**
  * The errors that a script's commands have returned to it. Lua knows an error only as a string, so these tell an error
  * that the script passes on from one that it has made up.

@@ -10,7 +10,7 @@ export interface ObservedCall {
 }
 
 export interface RunObserver {
-  /** Wraps one command: calls `run`, and returns its reply. */
+  /** Wraps one command: calls `run`, and returns its reply. If `run` throws, the command is not recorded. */
   around(call: ObservedCall, run: () => Reply): Reply;
   /** The script's user may not run a command. */
   denied(denial: Denial): void;

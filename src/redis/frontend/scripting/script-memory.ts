@@ -35,7 +35,7 @@ export function allowanceOf(): Limits['moreBytes'] {
 /**
  * Adds up how much calls may have added to the variables of libraries. At each mebibyte of that sum the memory is
  * measured, and at each half of the share the variables are counted. While they exceed the share, the library that keeps
- * the most is loaded anew, as after a failover.
+ * the most is loaded anew, as after a failover. A library's variables for stepwise calls count like another library.
  */
 export class LibraryShare {
   readonly #warn: (text: string) => void;
@@ -63,7 +63,9 @@ export class LibraryShare {
   #keepToShare({ all }: Libraries): void {
     const share = scaledToMemory(BYTES_MAX);
     const counted = [...all.values()].flatMap(({ name, functions: [one] }) =>
-      one?.state.hasChanged === true ? [{ name, state: one.state, bytes: one.state.keptBytes(share) }] : [],
+      (one === undefined ? [] : [one.state, one.state.ofStepwiseCalls])
+        .filter(({ hasChanged }) => hasChanged)
+        .map((state) => ({ name, state, bytes: state.keptBytes(share) })),
     );
     let keptBytes = 0;
     for (const { name, state, bytes } of counted.sort((a, b) => a.bytes - b.bytes)) {

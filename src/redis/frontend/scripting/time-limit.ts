@@ -32,3 +32,30 @@ export function timerOf({ clock, processorMs }: Clocks, limitMs: number): () => 
     return usedMs >= end;
   };
 }
+
+/** Clocks that stand still while a script is suspended. */
+export class Stopwatch implements Clocks {
+  readonly #clocks: Clocks;
+  /** How far each clock is behind the real one. */
+  #behindMs = 0;
+  #processorBehindMs = 0;
+
+  constructor(clocks: Clocks) {
+    this.#clocks = clocks;
+  }
+
+  readonly clock = (): number => this.#clocks.clock() - this.#behindMs;
+
+  readonly processorMs = (): number =>
+    (this.#clocks.processorMs ?? this.#clocks.clock)() - this.#processorBehindMs;
+
+  /** Stops the clocks, and returns a function that starts them again. */
+  stop(): () => void {
+    const stoppedAt = this.clock();
+    const usedMs = this.processorMs();
+    return () => {
+      this.#behindMs += this.clock() - stoppedAt;
+      this.#processorBehindMs += this.processorMs() - usedMs;
+    };
+  }
+}

@@ -1,9 +1,7 @@
 /** Plans a client's command that lists keys of all partitions, so that its user sees only the keys that it may. */
 import type { Failure } from '../../../common/reply.ts';
 import { scatterGatherOf } from '../../commands/key-listing.ts';
-import { labelQueryOfRing } from '../../commands/label-queries.ts';
 import type { Part } from '../../commands/part.ts';
-import { isLabelQuery } from '../../commands/registry.ts';
 import type { ScatterGather } from '../../commands/scatter-gather.ts';
 import type { CursorTable } from '../../keyspace/cursor-table.ts';
 import { maySee } from '../../keyspace/rights.ts';
@@ -22,7 +20,6 @@ export function listingFor(
 ): ScatterGather | Failure | undefined {
   const isVisible =
     user === undefined || user.mayDoAll ? undefined : (key: string) => maySee(user, key, database);
-  if (isLabelQuery(spec)) return labelQueryOfRing(args, { database, isVisible, partitions });
   const deps = { partitions, database, isVisible, cursorTable, asksOwners: true, random: random() };
   return scatterGatherOf(spec.name, args, deps);
 }

@@ -238,7 +238,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     return standingOf(session, this.#clients.get(session.id), this);
   }
 
-  /** The scatter-gather command for SCAN, KEYS, RANDOMKEY or a label query; undefined for other commands. */
+  /** The scatter-gather command for SCAN, KEYS or RANDOMKEY; undefined for other commands. */
   scatterGatherOf(
     { connection }: C,
     spec: CommandSpec,

@@ -69,6 +69,13 @@ export interface LocalReads {
   answer(input: Input, output: Output, session: PlainSession): number;
 }
 
+/** A read of a whole partition: a subcommand of `PIAZZA`, and the arguments after its name. */
+export interface PartitionRead {
+  readonly name: 'databases' | 'scanpart' | 'keyspart' | 'cursorpart';
+  readonly args: readonly Buffer[];
+  readonly database: number;
+}
+
 /** The slave in the gateway's process, in a cluster with one partition. */
 export interface LocalSlave {
   /**
@@ -78,6 +85,11 @@ export interface LocalSlave {
   /** Holds the client back and returns true if keys of this batch must first be read from disk. */
   awaitsDisk?(connection: ColdClient, requests: readonly Request[]): boolean;
   clientOf(connection: Answering): LocalClient;
+  /**
+   * Runs the read at the end of the turn, so that other clients are served between the pages of a scan. `hear` gets
+   * undefined if the read must be forwarded instead.
+   */
+  look(read: PartitionRead, hear: (reply: Reply) => void): void;
   readsFor(stats: CommandStats): LocalReads;
   /** Turns key change notifications (`onChanges`) on or off. */
   listen(isWanted: boolean): void;

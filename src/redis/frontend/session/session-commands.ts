@@ -14,8 +14,8 @@ import { describe } from '../client/client-line.ts';
 import { command } from './command-listing.ts';
 import { config } from '../config/config-command.ts';
 import { databaseFrom } from '../../keyspace/database.ts';
-import { echoing, syntaxError, textOf, wrongArity } from '../../resp/errors.ts';
-import { renderInfo } from '../info/info.ts';
+import { echoing, noView, syntaxError, textOf, wrongArity } from '../../resp/errors.ts';
+import { renderInfo, sectionFilterOf } from '../info/info.ts';
 import { wholeInfo } from '../info/whole-info.ts';
 import { fullVersionOf } from '../../../common/redis-version.ts';
 import { PROTOCOL } from '../../../common/wire/protocol.ts';
@@ -82,6 +82,8 @@ const reset: SessionCommand = (_, session, { accounts }) => {
 
 const select: SessionCommand = ([, argument = EMPTY], session, { databases }) => {
   const database = databaseFrom(argument, databases);
+  // The commands behind it would wait for the view, and then run in the wrong database.
+  if (database === noView) session.closeAfterThis();
   if (database instanceof Failure) return database;
   session.database = database;
   return OK;
@@ -194,9 +196,10 @@ export const info = (
   deps: SessionDeps,
 ): Reply => {
   const { standalone } = deps;
-  const sections = wholeInfo(deps);
+  const wanted = args.slice(1).map(textOf);
+  const sections = wholeInfo(deps, sectionFilterOf(wanted));
   const told = standalone === undefined ? sections : standaloneInfo(sections, standalone, isForReads);
-  return Buffer.from(renderInfo(told, args.slice(1).map(textOf)));
+  return Buffer.from(renderInfo(told, wanted));
 };
 
 const slowlog: SessionCommand = (args, _, { slowLog }) => slowLog.answer(args);

@@ -42,8 +42,11 @@ export interface Origin {
 export const HERE: Origin = { source: '', areFollowersRead: true };
 
 /** Whether a command gets a mark: all writes do, and so do the reads of a client that tracks. */
-const isMarked = ({ kind, name }: CommandSpec, trackingClient: TrackingClient | undefined): boolean =>
-  kind === 'write' || name === 'exec' || (trackingClient !== undefined && kind === 'read');
+const isMarked = (spec: CommandSpec, trackingClient: TrackingClient | undefined): boolean =>
+  spec.kind === 'write' ||
+  spec.name === 'exec' ||
+  isFlush(spec) ||
+  (trackingClient !== undefined && spec.kind === 'read');
 
 export class Tracking {
   host: TrackingHost = { name: () => undefined, listen: () => undefined };
@@ -91,9 +94,6 @@ export class Tracking {
       this.#noteNamed(client.id, named);
       return undefined;
     }
-    // Slaves do not see FLUSHALL or FLUSHDB as one command, so treat it as run now. The client's later commands wait
-    // until it is answered.
-    if (isFlush(spec)) trackingClient?.outbox.ran(number);
     return isMarked(spec, trackingClient)
       ? markOf({ server, client: client.id, number, isTracked })
       : undefined;
@@ -130,6 +130,12 @@ export class Tracking {
     trackingClient.outbox.ran(number);
     this.#tell(trackingClient, undefined);
     this.#send();
+  }
+
+  /** Treats a marked command, which no slave will report, as run now. Its client's later commands must wait for it. */
+  ranUnreported(mark: Mark): void {
+    const { client, number } = markedBy(mark);
+    this.trackingClients.get(client)?.outbox.ran(number);
   }
 
   /** Tells all clients to drop their caches, because changes may have been missed. */

@@ -4,7 +4,7 @@
  *     WATCH k ─► remembered by the owner     MULTI ─► SET k … ─► GET k … ─► EXEC ─► one write for the owner, or nothing
  *
  * Within one partition a transaction is one entry in one log. Only a gateway takes keys of several partitions
- * (`gateway/transactions`). Keyless commands, such as PING and PUBLISH, run on the client's server after the rest (see
+ * (`gateway/waves`). Keyless commands, such as PING and PUBLISH, run on the client's server after the rest (see
  * also `stepwise-exec.ts`). This file only queues commands; it neither routes nor runs them.
  */
 import { addTo } from '../../../common/util/add-to.ts';
@@ -282,11 +282,18 @@ export class Transaction {
   }
 
   #refusalOf({ spec, args, keys, database = 0 }: Taken): Failure | undefined {
-    const isSpread = spec.kind === 'ring' && (runOf(spec) === undefined || this.#sharding().partitions > 1);
-    if (isSpread) return new Failure(`ERR '${spec.name}' cannot be part of a transaction`);
+    const isSpread = this.#isSpread(spec);
+    if ((spec.kind === 'ring' && runOf(spec) === undefined) || (isSpread && !this.maySpan()))
+      return new Failure(`ERR '${spec.name}' cannot be part of a transaction`);
+    if (isSpread) return this.#span([]);
     return isOnKeys({ spec, args })
       ? this.#claim(keysIn(this.#selected ?? database, keys ?? keysOf(spec, args)))
       : undefined;
+  }
+
+  /** Whether the command works on all keys, and these are in several partitions. */
+  #isSpread({ kind, name }: Taken['spec']): boolean {
+    return (kind === 'ring' || (name === 'swapdb' && this.maySpan())) && this.#sharding().partitions > 1;
   }
 
   #claim(keys: readonly Key[]): Failure | undefined {

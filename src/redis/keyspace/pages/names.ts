@@ -6,7 +6,8 @@
  */
 import { noteWork } from '../../../common/memory/drawing.ts';
 import { checksum } from '../../../common/util/checksum.ts';
-import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
+import { putBytes, putPart, roomFor } from '../../../common/util/short-copy.ts';
+import { placesByNumber } from '../../../common/util/radix-sort.ts';
 import type { Element, PackedElements } from '../packed.ts';
 
 export const CHECKSUM_BYTES = 4;
@@ -21,6 +22,11 @@ export function namedKey(name: Buffer): Buffer {
 
 export const nameIn = (key: Buffer): Buffer => key.subarray(CHECKSUM_BYTES);
 
+export const nameAt = (page: PackedElements, place: number): Buffer => page.textAt(place, CHECKSUM_BYTES);
+
+export const checksumAt = (page: PackedElements, place: number): number =>
+  page.bytes.readUInt32BE(page.textStartAt(place));
+
 /** The checksums of the names in a record, which is a small collection packed into one buffer instead of a tree. */
 export function checksumsOf(record: PackedElements): Uint32Array {
   const sums = new Uint32Array(record.size);
@@ -32,13 +38,8 @@ export function checksumsOf(record: PackedElements): Uint32Array {
 }
 
 /** The positions of a record's elements, sorted as in a tree of names. */
-export function placesByName(record: PackedElements): readonly number[] {
-  // Sort by the numeric checksums, which is faster than comparing whole keys.
-  const sums = checksumsOf(record);
-  return Array.from(sums.keys()).sort((one, other) => {
-    noteWork();
-    return (sums[one] ?? 0) - (sums[other] ?? 0) || record.compareAt(one, record.textAt(other));
-  });
+export function placesByName(record: PackedElements, sums = checksumsOf(record)): readonly number[] {
+  return placesByNumber(sums, (one, other) => record.compareAt(one, record.textAt(other)));
 }
 
 /**
@@ -46,8 +47,11 @@ export function placesByName(record: PackedElements): readonly number[] {
  * has one.
  */
 export function* byName(record: PackedElements, valueAt?: (place: number) => Buffer): Iterable<Element> {
-  for (const place of placesByName(record)) {
-    const name = namedKey(record.textAt(place));
+  const sums = checksumsOf(record);
+  for (const place of placesByName(record, sums)) {
+    const name = roomFor(CHECKSUM_BYTES + record.textEndAt(place) - record.textStartAt(place));
+    name.writeUInt32BE(sums[place] ?? 0);
+    putPart(name, CHECKSUM_BYTES, record.partAt(place));
     yield valueAt === undefined ? [name] : [name, valueAt(place)];
   }
 }

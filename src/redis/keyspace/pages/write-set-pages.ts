@@ -56,6 +56,9 @@ function idsBelowOverflow(page: Buffer, under: Pick<Under, 'find'>): readonly Pa
 const hasOverflowed = (id: PageId, under: Pick<Under, 'find'>): boolean =>
   idsBelowOverflow(under.find(pageKey(id))?.value ?? EMPTY, under).length > 0;
 
+export const randomPageId = (random: Prng): PageId =>
+  String.fromCharCode(...Array.from({ length: PAGE_ID_BYTES }, () => below(random, 256)));
+
 export interface Under {
   readonly random: Prng;
   find(key: Key): Entry | undefined;
@@ -76,7 +79,7 @@ export class StoredPages implements Pages {
     const { random } = this.#under;
     const given = (this.#given ??= new Set());
     for (;;) {
-      const id = String.fromCharCode(...Array.from({ length: PAGE_ID_BYTES }, () => below(random, 256)));
+      const id = randomPageId(random);
       if (given.has(id) || this.#under.find(pageKey(id)) !== undefined) continue;
       given.add(id);
       return id;

@@ -18,6 +18,7 @@ import {
 import { callDeeply } from './deep-calls.ts';
 import { type Described, methodAt } from './sites.ts';
 import { BOX_BYTES, chargedOf } from './sizes.ts';
+import { applyStepwise, handOver } from './stepwise-calls.ts';
 import { applied, callableOf, index, metaOf } from '../operators.ts';
 import type { Capture } from '../syntax/tree.ts';
 import { type LuaFunction, NONE, NOWHERE, type Result, type Run, type Value } from '../values.ts';
@@ -101,6 +102,8 @@ export function tailCall(
   if (typeof handler === 'function') return tailCall(run, handler, [callee, ...given], calling);
   const called: Callee = begun(run, callee, calling);
   run.site = calling.site;
+  if (run.isStepwise && called.stepwise !== undefined)
+    return handOver(run, applyStepwise(run, called, given));
   if (called.closure === undefined) return applied(run, called, given) ?? NIL;
   run.callee = called;
   run.given = given;
@@ -164,7 +167,7 @@ export function closureFor(run: Run, body: Body, outer: readonly Box[]): LuaFunc
 
 function functionOf(closure: Closure): Callee {
   const called: Callee = (run: Run, ...args: Value[]) => {
-    if (run.levels > DIRECT_LEVELS_MAX) return callDeeply(run, closure, args);
+    if (run.levels > DIRECT_LEVELS_MAX || run.isStepwise) return callDeeply(run, closure, args);
     const { caller } = run;
     run.caller = run.site;
     let end = endOf(run, closure, args);

@@ -8,7 +8,8 @@ import { invariant } from '../../../common/invariant.ts';
 import { type Box, newBox } from '../box.ts';
 import { BOX_BYTES, FREE_FRAME_BYTES_MAX, SLOT_BYTES } from './sizes.ts';
 import type { Holder } from '../allocation.ts';
-import { type Counter, NONE, type Result, type Run, type Value } from '../values.ts';
+import type { Suspendable } from '../suspension.ts';
+import { type Counter, type LuaFunction, NONE, type Result, type Run, type Value } from '../values.ts';
 
 export interface Frame {
   /** The current script execution. It changes if a function library keeps a coroutine, and a later call resumes it. */
@@ -35,7 +36,10 @@ export const BREAK = Symbol('break');
 /** The result of `return nil`. It cannot be `undefined`, which means "continue with the next statement". */
 export const NIL: readonly Value[] = [undefined];
 
-/** Tells the caller of this code to call the Lua function `Run.callee` with the arguments `Run.given`. */
+/**
+ * Tells the caller of this code to call the Lua function `Run.callee` with the arguments `Run.given`, or to finish
+ * `Run.pending`.
+ */
 export const CALL = Symbol('call');
 
 /**
@@ -43,6 +47,10 @@ export const CALL = Symbol('call');
  * a tail call, or the function's return values.
  */
 export type Step = (frame: Frame) => Result | typeof BREAK | typeof CALL;
+
+/** What the instruction at the head of a `for` loop returns, given whether there is another turn. */
+export const afterTurn = (hasTurn: Result): typeof BREAK | undefined =>
+  hasTurn === true ? undefined : BREAK;
 
 /** A jump target in a list of instructions. */
 export interface Label {
@@ -101,8 +109,17 @@ export interface Closure {
   readonly outer: readonly Box[];
 }
 
+/** The form of a built-in function that can be suspended (`../suspension.ts`). */
+type StepwiseFunction = (run: Run, args: readonly Value[]) => Suspendable<Result>;
+
 /** Lua functions have a `closure`; built-in functions do not. */
-export type Callee = Holder & { closure?: Closure };
+export type Callee = Holder & { closure?: Closure; stepwise?: StepwiseFunction };
+
+/** Gives a built-in function the form that stepwise runs call. */
+export function withStepwise(called: Callee, stepwise: StepwiseFunction): LuaFunction {
+  called.stepwise = stepwise;
+  return called;
+}
 
 /** The memory that is reckoned for the code of a script, whether that is closures or a translation. */
 export const codeBytesOf = (text: string): number => 8_192 + 60 * text.length;

@@ -1,11 +1,13 @@
 /**
- * Runs Lua calls without using the JavaScript stack, for deep recursion and for coroutines. The call frames are kept in
- * a list, and a single loop runs their instructions (`flattener.ts`).
+ * Runs Lua calls without using the JavaScript stack, for deep recursion, coroutines and stepwise runs. The call frames
+ * are kept in a list, and a single loop runs their instructions (`flattener.ts`).
  *
  * A built-in function that calls a Lua function, such as `pcall`, still uses the stack, and starts another such loop.
  * Real Lua has a low limit for these nested calls, too.
  */
+import { invariant } from '../../../common/invariant.ts';
 import {
+  afterTurn,
   BREAK,
   CALL,
   type Callee,
@@ -14,9 +16,11 @@ import {
   type Frame,
   frameOf,
   type Instruction,
+  NIL,
   takeCall,
 } from './code.ts';
 import { scriptMeterOf } from '../limits.ts';
+import { atOnce, type Suspendable } from '../suspension.ts';
 import { tableOf } from '../allocation.ts';
 import {
   type Counter,
@@ -72,6 +76,22 @@ interface Activation {
   /** While this call waits for a callee: the slot for the result, and the number of values in its frame. */
   slot: number;
   weight: number;
+}
+
+/** The state of a run that the loop must put back when it is left. */
+type Entry = Pick<Run, 'levels' | 'caller' | 'deepCalls' | 'deepValues'>;
+
+/** The loop has stopped in the middle of an instruction, whose `rest` may be suspended. */
+class Unfinished {
+  readonly activation: Activation;
+  readonly instruction: Instruction;
+  readonly rest: Suspendable<Result>;
+
+  constructor(activation: Activation, instruction: Instruction, rest: Suspendable<Result>) {
+    this.activation = activation;
+    this.instruction = instruction;
+    this.rest = rest;
+  }
 }
 
 export const refuseYield = (run: Run): never =>
@@ -132,21 +152,25 @@ export class DeepCalls implements Resumable {
 
   /** Starts the call with `args`, or resumes it with `args` as the return values of its `yield`. */
   resume(run: Run, args: Value[]): Result {
-    const { levels, caller, deepCalls, deepValues } = run;
-    const hasBegun = this.hasYielded;
-    this.hasYielded = false;
-    this.#levels = levels;
+    if (run.isStepwise) return atOnce(this.stepwise(run, args));
+    const entry = entryOf(run);
     try {
-      const site = this.#isCoroutine ? NOWHERE : run.site;
-      const current = hasBegun ? this.#wake(run, args) : this.#begin(run, this.#closure, args, site);
-      const result = current === undefined ? args : this.#loop(run, current);
-      run.levels = levels;
-      run.caller = caller;
-      return result;
+      const result = this.#start(run, args);
+      invariant(!(result instanceof Unfinished), 'only a stepwise run leaves an instruction unfinished');
+      return returned(run, entry, result);
     } finally {
-      run.deepCalls = deepCalls;
-      run.deepValues = deepValues;
-      this.#forgetIfOver();
+      this.#leave(run, entry);
+    }
+  }
+
+  *stepwise(run: Run, args: Value[]): Suspendable<Result> {
+    const entry = entryOf(run);
+    try {
+      let result = this.#start(run, args);
+      while (result instanceof Unfinished) result = this.#finish(run, result, yield* result.rest);
+      return returned(run, entry, result);
+    } finally {
+      this.#leave(run, entry);
     }
   }
 
@@ -175,16 +199,34 @@ export class DeepCalls implements Resumable {
     }
   }
 
-  #loop(run: Run, begun: Activation): Result {
+  #start(run: Run, args: Value[]): Result | Unfinished {
+    const hasBegun = this.hasYielded;
+    this.hasYielded = false;
+    this.#levels = run.levels;
+    const site = this.#isCoroutine ? NOWHERE : run.site;
+    const current = hasBegun ? this.#wake(run, args) : this.#begin(run, this.#closure, args, site);
+    return current === undefined ? args : this.#loop(run, current, advance(current));
+  }
+
+  /** Ends the unfinished instruction. One with a `target` heads a loop, and `result` says whether that goes on. */
+  #finish(run: Run, { activation, instruction }: Unfinished, result: Result): Result | Unfinished {
+    const { target, slot } = instruction;
+    const end = target === undefined ? (result ?? NIL) : afterTurn(result);
+    return this.#loop(run, activation, { run: () => end, steps: 0, target, slot });
+  }
+
+  #loop(run: Run, begun: Activation, first: Instruction): Result | Unfinished {
     let current = begun;
-    for (;;) {
-      const { run: step, steps, slot, target } = current.instructions[current.at] ?? RETURN;
-      current.at += 1;
+    for (let instruction = first; ; instruction = advance(current)) {
+      const { run: step, steps, slot, target } = instruction;
       run.meter.spend(steps);
       const end = step(current.frame);
       if (end === undefined) continue;
       if (end === BREAK) current.at = target?.at ?? Infinity;
       else if (end === CALL) {
+        const { pending } = run;
+        run.pending = undefined;
+        if (pending !== undefined) return new Unfinished(current, instruction, pending);
         const called = this.#onCall(run, current, slot);
         if (called === undefined) return this.#yield(run, run.given);
         current = called;
@@ -268,13 +310,31 @@ export class DeepCalls implements Resumable {
     return this.#returnTo(run, results);
   }
 
-  /**
-   * Drops the frames of a call that has ended. Otherwise a script that keeps a failed coroutine would hold on to memory
-   * that was never charged to its meter.
-   */
-  #forgetIfOver(): void {
+  #leave(run: Run, { deepCalls, deepValues }: Entry): void {
+    run.deepCalls = deepCalls;
+    run.deepValues = deepValues;
+    // Otherwise a script that keeps a failed coroutine would hold on to frames that were never charged to its meter.
     if (!this.hasYielded) this.#waiting.length = 0;
   }
+}
+
+const entryOf = ({ levels, caller, deepCalls, deepValues }: Run): Entry => ({
+  levels,
+  caller,
+  deepCalls,
+  deepValues,
+});
+
+function returned(run: Run, { levels, caller }: Entry, result: Result): Result {
+  run.levels = levels;
+  run.caller = caller;
+  return result;
+}
+
+/** Returns the next instruction of a call, and moves past it. */
+function advance(activation: Activation): Instruction {
+  activation.at += 1;
+  return activation.instructions[activation.at - 1] ?? RETURN;
 }
 
 /** Returns a function that puts a waiting call back. Its frame stays the same object, since its loops refer to it. */

@@ -1,16 +1,26 @@
 /**
- * Compiles a function's syntax tree to a list of instructions, for deep calls and coroutines (`deep-calls.ts`). Each
- * call is an instruction of its own, so nothing of its caller is on the stack while it runs:
+ * Compiles a function's syntax tree to a list of instructions, for deep calls, coroutines and stepwise runs
+ * (`deep-calls.ts`). Each call is an instruction of its own, so nothing of its caller is on the stack while it runs:
  *
  *     return t[1] + f(n - 1)     ─►     saved[0] = t[1]  ·  saved[1] = f(n - 1)  ·  return saved[0] + saved[1]
  *
  * The remaining expressions, which contain no calls, are compiled as usual.
  */
 import { unreachable } from '../../../common/invariant.ts';
-import { BREAK, type FlatBody, type Instruction, type Label, type Step } from './code.ts';
+import {
+  afterTurn,
+  BREAK,
+  type Callee,
+  type FlatBody,
+  type Instruction,
+  type Label,
+  type Step,
+} from './code.ts';
 import { type Compiler, putting, puttingAll } from './compiler.ts';
 import { type ExpressionCompiler, NODES_A_STEP } from './expression-compiler.ts';
 import { countTurns, eachTurns, type Iterations } from './loops.ts';
+import { handOver } from './stepwise-calls.ts';
+import { NONE } from '../values.ts';
 import { isTrue } from '../operators.ts';
 import {
   type Assignment,
@@ -77,7 +87,11 @@ class Flattener {
       else if (node.kind === 'if') this.#branches(node, exit);
       else if (node.kind === 'block') this.#block(node.body, exit);
       else if (node.kind === 'run') this.#value(node.call);
-      else this.#add(this.#compiler.statement(this.#withoutCalls(node)), exit);
+      else
+        this.#add(
+          this.#compiler.statement(this.#withoutCalls(node)),
+          node.kind === 'break' ? exit : undefined,
+        );
       this.#slots = slots;
     }
   }
@@ -152,7 +166,9 @@ class Flattener {
     const turn = this.#mark();
     this.#add(({ saved, run }) => {
       const next = saved[slot];
-      return typeof next === 'function' && next(run) === true ? undefined : BREAK;
+      if (typeof next !== 'function') return BREAK;
+      const { stepwise }: Callee = next;
+      return stepwise === undefined ? afterTurn(next(run)) : handOver(run, stepwise(run, NONE));
     }, exit);
     return turn;
   }

@@ -1,9 +1,19 @@
 /** The compiled code for loops. Each iteration is charged to the script's meter, even if it calls nothing. */
 import { assign, newBox } from '../box.ts';
-import { BREAK, type Code, type Frame, type ListCode, type Step } from './code.ts';
+import { BREAK, type Code, type Frame, type ListCode, type Step, withStepwise } from './code.ts';
+import { callStepwise, maySuspend } from './stepwise-calls.ts';
 import { callableOf, isTrue, numberOf } from '../operators.ts';
 import { newHolder } from '../allocation.ts';
-import { fail, first, listOf, type LuaFunction, type Run, type Site, type Value } from '../values.ts';
+import {
+  fail,
+  first,
+  listOf,
+  type LuaFunction,
+  type Result,
+  type Run,
+  type Site,
+  type Value,
+} from '../values.ts';
 
 /** Gives a declared variable its value. */
 export type Put = (frame: Frame, value: Value) => void;
@@ -124,15 +134,23 @@ export const eachTurns =
     frame.run.site = site;
     const called = callableOf(frame.run, next);
     const control = newBox(frame.run, start);
-    return newHolder(
+    const hasTurn = (run: Run, given: Result): boolean => {
+      const all = listOf(given);
+      assign(run, control, all[0]);
+      for (const [place, put] of puts.entries()) put(frame, all[place]);
+      return control.value !== undefined;
+    };
+    const turn = newHolder(
       frame.run,
       () => [next, state, control.value],
       (run) => {
         run.site = site;
-        const all = listOf(called(run, state, control.value));
-        assign(run, control, all[0]);
-        for (const [place, put] of puts.entries()) put(frame, all[place]);
-        return control.value !== undefined;
+        return hasTurn(run, called(run, state, control.value));
       },
     );
+    if (!frame.run.isStepwise || !maySuspend(next)) return turn;
+    return withStepwise(turn, function* (run) {
+      run.site = site;
+      return hasTurn(run, yield* callStepwise(run, next, [state, control.value]));
+    });
   };

@@ -1,7 +1,7 @@
 /**
- * Compiles a script's text to code. Coroutines and very deep calls need a second compiled form, a flat list of
- * instructions (`flattener.ts`). Few scripts use them, and keeping the syntax tree would take much memory. So only the
- * text is kept, and is parsed again when that form is needed.
+ * Compiles a script's text to code. Coroutines, very deep calls and stepwise runs need a second compiled form, a flat
+ * list of instructions (`flattener.ts`). Most scripts never use it, and keeping the syntax tree would take much memory.
+ * So only the text is kept, and is parsed again when that form is needed.
  */
 import { invariant } from '../../../common/invariant.ts';
 import type { FlatBody, Source } from './code.ts';

@@ -2,6 +2,9 @@
 import { anyAt, STACK_MAX, tableAt, textAt, wholeAt, wholeOr, wrong } from './arguments.ts';
 import { equals, index, invoke, isTrue, metaOf, numberOf, stringOf } from '../operators.ts';
 import { shared, tableOf } from '../allocation.ts';
+import { withStepwise } from '../compiler/code.ts';
+import { invokeStepwise } from '../compiler/stepwise-calls.ts';
+import type { Suspendable } from '../suspension.ts';
 import {
   chargeSearch,
   errorAt,
@@ -59,49 +62,79 @@ const nextItem: LuaFunction = (_run, table, at) => {
 /** The cost of a caught error. It takes much longer than a call, because V8 captures a stack trace. */
 const CATCH_STEPS = 200;
 
+/** The end of a protected call: `true` and its results, or `false` and its error. */
+export type Guarded = readonly [isOk: boolean, ...values: Value[]];
+
 /** Runs `action` in protected mode, like `pcall`. An exceeded limit is not caught. */
-export function guarded(run: Run, action: () => Result, onError: (value: Value) => readonly Value[]): Result {
+export function guarded(run: Run, action: () => Result): Guarded {
   const { levels, caller, site } = run;
   try {
     return [true, ...listOf(action())];
   } catch (error) {
-    if (!(error instanceof LuaError)) throw error;
-    run.meter.spend(CATCH_STEPS);
-    Object.assign(run, { levels, caller, site });
-    return [false, ...onError(error.value)];
+    return recovered(run, { levels, caller, site }, error);
   }
 }
 
-/**
- * The values that `pcall` returns after `false`. For a table with an `err` message, such as a command's error, this is
- * just the message. For any other table, it is the table and its `err` field, which is usually nil.
- */
-function caught(run: Run, value: Value): readonly Value[] {
-  if (!(value instanceof Table)) return [value];
-  const found = index(run, value, literal('err'));
-  const text = stringOf(run, found);
-  return text === undefined ? [value, found] : [text];
+export function* guardedStepwise(run: Run, action: Suspendable<Result>): Suspendable<Guarded> {
+  const { levels, caller, site } = run;
+  try {
+    return [true, ...listOf(yield* action)];
+  } catch (error) {
+    return recovered(run, { levels, caller, site }, error);
+  }
 }
 
-const pcall: LuaFunction = (run, ...args) => {
-  // Without arguments, Redis's `pcall` ends up calling its own boolean result. Produce the same error.
-  const callee = args.length === 0 ? true : args[0];
-  return guarded(
-    run,
-    () => invoke(run, callee, ...args.slice(1)),
-    (value) => caught(run, value),
-  );
-};
+function recovered(run: Run, before: Pick<Run, 'levels' | 'caller' | 'site'>, error: unknown): Guarded {
+  if (!(error instanceof LuaError)) throw error;
+  run.meter.spend(CATCH_STEPS);
+  Object.assign(run, before);
+  return [false, error.value];
+}
 
-const xpcall: LuaFunction = (run, ...args) => {
-  const handler = args[1];
-  if (args.length < 2) wrong(run, 2, 'value expected');
-  return guarded(
-    run,
-    () => invoke(run, args[0]),
-    (value) => listOf(invoke(run, handler, value)).slice(0, 1),
-  );
-};
+/**
+ * The values that `pcall` returns. For an error that is a table with an `err` message, such as a command's, these are
+ * `false` and just the message. For any other table, they are `false`, the table and its `err` field, which is usually
+ * nil.
+ */
+function caught(run: Run, outcome: Guarded): Guarded {
+  const [isOk, value] = outcome;
+  if (isOk || !(value instanceof Table)) return outcome;
+  const found = index(run, value, literal('err'));
+  const text = stringOf(run, found);
+  return text === undefined ? [false, value, found] : [false, text];
+}
+
+/** Without arguments, Redis's `pcall` ends up calling its own boolean result. This produces the same error. */
+const calleeIn = (args: readonly Value[]): Value => (args.length === 0 ? true : args[0]);
+
+const pcall = withStepwise(
+  (run, ...args) =>
+    caught(
+      run,
+      guarded(run, () => invoke(run, calleeIn(args), ...args.slice(1))),
+    ),
+  function* (run, args) {
+    return caught(run, yield* guardedStepwise(run, invokeStepwise(run, calleeIn(args), args.slice(1))));
+  },
+);
+
+const handlerIn = (run: Run, args: readonly Value[]): Value =>
+  args.length < 2 ? wrong(run, 2, 'value expected') : args[1];
+
+const handled = (result: Result): Guarded => [false, ...listOf(result).slice(0, 1)];
+
+const xpcall = withStepwise(
+  (run, ...args) => {
+    const handler = handlerIn(run, args);
+    const outcome = guarded(run, () => invoke(run, args[0]));
+    return outcome[0] ? outcome : handled(invoke(run, handler, outcome[1]));
+  },
+  function* (run, args) {
+    const handler = handlerIn(run, args);
+    const outcome = yield* guardedStepwise(run, invokeStepwise(run, args[0], NONE));
+    return outcome[0] ? outcome : handled(yield* invokeStepwise(run, handler, [outcome[1]]));
+  },
+);
 
 const error: LuaFunction = (run, ...args) => {
   const value = args[0];

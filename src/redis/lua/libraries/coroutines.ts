@@ -6,12 +6,21 @@
  * meter of the script execution (the run) that resumes it.
  */
 import { wrong } from './arguments.ts';
-import { guarded } from './basics.ts';
-import type { Callee } from '../compiler/code.ts';
+import { type Guarded, guarded, guardedStepwise } from './basics.ts';
+import { type Callee, withStepwise } from '../compiler/code.ts';
 import { closureOf, DeepCalls, refuseYield, YIELD } from '../compiler/deep-calls.ts';
 import { textOf } from '../operators.ts';
 import { newHolder, tableOf } from '../allocation.ts';
-import { Coroutine, errorAt, listOf, LuaError, type LuaFunction, type Run, type Value } from '../values.ts';
+import {
+  Coroutine,
+  errorAt,
+  LuaError,
+  type LuaFunction,
+  type Result,
+  type Run,
+  type Value,
+} from '../values.ts';
+import type { Suspendable } from '../suspension.ts';
 import { literal } from '../lua-string.ts';
 
 /** The memory of a coroutine that has not run yet. */
@@ -40,50 +49,75 @@ function save(run: Run, coroutine: Coroutine): void {
 const coroutineIn = (run: Run, [value]: readonly Value[]): Coroutine =>
   value instanceof Coroutine ? value : wrong(run, 1, 'coroutine expected');
 
-/** Resumes a coroutine. Returns `true` and the values that it yields or returns, or `false` and its error. */
-function resumed(run: Run, coroutine: Coroutine, args: Value[]): readonly Value[] {
-  const { status } = coroutine;
-  if (status !== 'suspended') return [false, literal(`cannot resume ${status} coroutine` as const)];
+const refusalOf = ({ status }: Coroutine): Guarded => [
+  false,
+  literal(`cannot resume ${status} coroutine` as const),
+];
+
+/** Makes a suspended coroutine the running one. */
+function enter(run: Run, coroutine: Coroutine): void {
   if (coroutine.runNumber !== run.number) save(run, coroutine);
-  const { coroutine: resumer, site } = run;
   run.meter.spend(RESUME_STEPS);
   run.descend(RESUME_LEVELS);
-  if (resumer !== undefined) resumer.status = 'normal';
+  if (run.coroutine !== undefined) run.coroutine.status = 'normal';
   coroutine.status = 'running';
   run.coroutine = coroutine;
+}
+
+/** Also called when the run is aborted, since a function library may keep the coroutine for later runs. */
+function leave(run: Run, coroutine: Coroutine, resumer: Coroutine | undefined): void {
+  coroutine.status = coroutine.calls.hasYielded ? 'suspended' : 'dead';
+  if (resumer !== undefined) resumer.status = 'running';
+  run.coroutine = resumer;
+  run.levels -= RESUME_LEVELS;
+}
+
+/** Resumes a coroutine. Returns `true` and the values that it yields or returns, or `false` and its error. */
+function resumed(run: Run, coroutine: Coroutine, args: Value[]): Guarded {
+  if (coroutine.status !== 'suspended') return refusalOf(coroutine);
+  const { coroutine: resumer, site } = run;
+  enter(run, coroutine);
   try {
-    const outcome = guarded(
-      run,
-      () => coroutine.calls.resume(run, args),
-      (error) => [error],
-    );
+    const outcome = guarded(run, () => coroutine.calls.resume(run, args));
     run.site = site;
-    coroutine.status = coroutine.calls.hasYielded ? 'suspended' : 'dead';
-    return listOf(outcome);
-  } catch (error) {
-    // This run is being aborted, but a function library may keep the coroutine for later runs.
-    coroutine.status = 'dead';
-    throw error;
+    return outcome;
   } finally {
-    if (resumer !== undefined) resumer.status = 'running';
-    run.coroutine = resumer;
-    run.levels -= RESUME_LEVELS;
+    leave(run, coroutine, resumer);
   }
+}
+
+function* resumedStepwise(run: Run, coroutine: Coroutine, args: Value[]): Suspendable<Guarded> {
+  if (coroutine.status !== 'suspended') return refusalOf(coroutine);
+  const { coroutine: resumer, site } = run;
+  enter(run, coroutine);
+  try {
+    const outcome = yield* guardedStepwise(run, coroutine.calls.stepwise(run, args));
+    run.site = site;
+    return outcome;
+  } finally {
+    leave(run, coroutine, resumer);
+  }
+}
+
+/** Returns the values of a wrapped coroutine, or raises its error. */
+function unwrapped(run: Run, [isOk, ...values]: Guarded): Result {
+  if (isOk) return values;
+  const text = textOf(values[0]);
+  if (text === undefined) throw new LuaError(values[0]);
+  throw errorAt(run, run.site, text);
 }
 
 const wrap: LuaFunction = (creator, ...given) => {
   const coroutine = created(creator, given);
-  return newHolder(
+  const wrapped = newHolder(
     creator,
     () => [coroutine],
-    (run, ...args) => {
-      const [isOk, ...values] = resumed(run, coroutine, [...args]);
-      if (isOk === true) return values;
-      const text = textOf(values[0]);
-      if (text === undefined) throw new LuaError(values[0]);
-      throw errorAt(run, run.site, text);
-    },
+    (run, ...args) => unwrapped(run, resumed(run, coroutine, [...args])),
   );
+  if (!creator.isStepwise) return wrapped;
+  return withStepwise(wrapped, function* (run, args) {
+    return unwrapped(run, yield* resumedStepwise(run, coroutine, [...args]));
+  });
 };
 
 /**
@@ -95,7 +129,10 @@ yielding.closure = YIELD;
 
 export const coroutines = tableOf({
   create: (run, ...args) => created(run, args),
-  resume: (run, ...args) => resumed(run, coroutineIn(run, args), args.slice(1)),
+  resume: withStepwise(
+    (run, ...args) => resumed(run, coroutineIn(run, args), args.slice(1)),
+    (run, args) => resumedStepwise(run, coroutineIn(run, args), args.slice(1)),
+  ),
   running: (run) => run.coroutine,
   status: (run, ...args) => literal(coroutineIn(run, args).status),
   wrap,

@@ -1,6 +1,7 @@
 /**
  * The `redis` library of scripts. It implements no commands itself: `redis.call` passes them to the script's `Host`.
  */
+import { invariant } from '../../../common/invariant.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { wholeAt } from './arguments.ts';
 import {
@@ -15,6 +16,8 @@ import { numberOf, stringOf, textOf } from '../operators.ts';
 import { errorTable, statusTable, valueOf } from '../replies.ts';
 import { sha1 } from '../../../common/util/sha1.ts';
 import { type Fields, shared, tableOf } from '../allocation.ts';
+import { withStepwise } from '../compiler/code.ts';
+import type { Suspendable } from '../suspension.ts';
 import { LuaError, type LuaFunction, NONE, type Run, type Table, type Value } from '../values.ts';
 import { type LuaString, newString } from '../lua-string.ts';
 
@@ -49,11 +52,31 @@ function called(run: Run, args: readonly Value[]): Reply {
   return typeof argv === 'string' ? new Failure(`ERR ${argv}`) : run.host.call(argv, run.protocol);
 }
 
-const call: LuaFunction = (run, ...args) => {
-  const reply = called(run, args);
+function* calledStepwise(run: Run, args: readonly Value[]): Suspendable<Reply> {
+  const { callStepwise } = run.host;
+  invariant(callStepwise !== undefined, 'a run is stepwise only if its host is');
+  const argv = argsOf(run, args);
+  return typeof argv === 'string' ? new Failure(`ERR ${argv}`) : yield* callStepwise(argv, run.protocol);
+}
+
+function raising(run: Run, reply: Reply): Value {
   if (reply instanceof Failure) throw new LuaError(valueOf(run, reply));
   return valueOf(run, reply);
-};
+}
+
+const call = withStepwise(
+  (run, ...args) => raising(run, called(run, args)),
+  function* (run, args) {
+    return raising(run, yield* calledStepwise(run, args));
+  },
+);
+
+const pcall = withStepwise(
+  (run, ...args) => valueOf(run, called(run, args)),
+  function* (run, args) {
+    return valueOf(run, yield* calledStepwise(run, args));
+  },
+);
 
 /** Prefixes `ERR` to a text without an error code, since every Redis error has one. */
 function coded(text: string): string {
@@ -141,7 +164,7 @@ const fields: Fields = {
   call,
   debug: () => NONE,
   error_reply: replying((run, text) => errorTable(run, coded(text))),
-  pcall: (run, ...args) => valueOf(run, called(run, args)),
+  pcall,
   replicate_commands: () => true,
   set_repl: setRepl,
   setresp,

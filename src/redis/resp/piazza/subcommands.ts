@@ -80,6 +80,13 @@ const rows = {
     categories: ['keyspace', 'read', 'slow'],
     isIdempotent: true,
   },
+  cut: {
+    syntax: '[name]',
+    summary: 'Finds log positions of one instant, for backups and archives',
+    at: ['gateway'],
+    isInternal: true,
+    ...ALL_KEYS,
+  },
   snapshot: {
     syntax: 'step ...',
     summary: 'Opens, reads or closes a snapshot, for piazza-client backup',
@@ -160,11 +167,13 @@ const rows = {
   again: internal('number', 'The next command was sent before, with this number'),
   heard: internal('partition number', 'The gateway has the replies to its writes up to this number (E10)'),
   transact: internal('slot ...', 'MULTI to EXEC as one command'),
-  steps: internal('piece ...', 'Steps of a transaction over several partitions (Y1)'),
+  batch: internal('part ...', 'Jobs for the next round (Y2)'),
+  written: internal('positions', 'The keys that were written behind these log positions (Y9)'),
   watch: internal('number key ...', 'The keys that a transaction watches'),
   unwatch: internal('number ...', 'These watches have ended without a transaction'),
   block: internal('id since command ...', 'A blocking command, which waits at the owner (W13)'),
-  unblock: internal('id', 'Ends that wait'),
+  await: internal('id since command ...', 'A part of a blocking command, which is woken in its turn (Y10)'),
+  unblock: internal('id', 'Ends either wait'),
   delivered: internal('partition', "The number of the gateway's last delivery"),
   unblockall: internal(
     'partition heard',
@@ -179,7 +188,6 @@ const rows = {
   scanpart: internal('partition after count', 'A page of keys and values'),
   keyspart: internal('partition slot count pattern ...', 'A page of keys'),
   cursorpart: internal('partition cursor count pattern [TYPE type]', 'A page of SCAN, and the next cursor'),
-  seriespart: internal('partition command ...', 'The time series that match a query by labels'),
   indexes: internal('[name]', 'The definition of a search index, or of all, from partition 0 (Q21)'),
   dictionary: internal('name', 'The records of a dictionary of search, from partition 0'),
   searchpart: internal('message [command ...]', "A step of a search in some of the slave's partitions (Q22)"),
@@ -187,15 +195,10 @@ const rows = {
     'partition seq key ...',
     'Deletes these keys, unless they were written after that position',
   ),
-  flushindexes: internal('', 'Drops all search indexes and aliases of a ring'),
   databases: internal('partition', 'The databases in which the partition has keys, and how many'),
   flush: internal(
     'partition [database]',
     'Empties the partition, unless another database than this one has keys',
-  ),
-  blocked: internal(
-    '[database key ...]',
-    'Adds keys whose changes the slave reports; without arguments, clears them',
   ),
   changes: internal('ON name|OFF', 'Whether the slave reports which keys change'),
 } as const satisfies Readonly<Record<string, Row>>;

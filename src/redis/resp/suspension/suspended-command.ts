@@ -10,7 +10,7 @@
 import { Failure } from '../../../common/reply.ts';
 import type { Clock } from '../../../common/runner.ts';
 import { afterTimeout } from '../../../common/util/long-timer.ts';
-import type { Ticket } from '../reply-queue.ts';
+import { followedBy, type Ticket } from '../reply-queue.ts';
 
 /** What can happen to the client of a suspended command. */
 export type Interruption =
@@ -128,18 +128,10 @@ export function suspendUntilReply(client: Suspendable, ticket: Ticket, onEnd?: (
   const command = suspend(client, (why) => {
     if (why === 'closed') onEnd?.();
   });
-  return {
-    answer(reply) {
-      ticket.answer(reply);
-      onEnd?.();
-      command.resume();
-    },
-    answerRaw(raw) {
-      ticket.answerRaw(raw);
-      onEnd?.();
-      command.resume();
-    },
-  };
+  return followedBy(ticket, () => {
+    onEnd?.();
+    command.resume();
+  });
 }
 
 /** Suspends the command, and returns true, if earlier commands of its client have no reply yet. */

@@ -72,6 +72,8 @@ export class SearchIndex {
    */
   isAwaited = false;
   newMarks = 0;
+  /** Counts the writes that concern the index. */
+  writes = 0;
   /** Whether the last build has ended, with its backlog, and so has shown that the index fits. */
   isEstablished = false;
   isDropped = false;
@@ -169,12 +171,14 @@ export class SearchIndex {
     if (this.segment.mark(name, isCollection) || !this.segment.isFilled) this.onChange?.(name, isCollection);
     this.#compaction?.next.mark(name, isCollection);
     this.newMarks += 1;
+    this.writes += 1;
   }
 
   /** Indexes a document that has come with its partition. That adds no backlog for searches to wait for, if possible. */
   add(name: Key, committed: GuardedView): void {
     if (this.segment.isAdding || !this.segment.isFilled) return this.mark(name, true);
     this.onChange?.(name, true);
+    this.writes += 1;
     this.segment.fill(name, committed);
     this.#compaction?.next.mark(name, true);
   }

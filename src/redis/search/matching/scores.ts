@@ -3,7 +3,7 @@
  * same.
  */
 import type { Snapshot } from '../index/snapshot.ts';
-import { countBits } from '../text/document-frequencies.ts';
+import { setBitsIn } from '../../../common/util/bit-count.ts';
 import type { TextIndex } from '../text/text-index.ts';
 import type { Work } from '../work.ts';
 import { type MatchIterator, iteratorOf, scoredCountOf } from './match-iterator.ts';
@@ -157,5 +157,5 @@ function payloadOf(docId: number, snapshot: Snapshot): Buffer | undefined {
 
 function similarityOf(wanted: Buffer | undefined, found: Buffer | undefined): number {
   if (wanted === undefined || wanted.length === 0 || wanted.length !== found?.length) return 0;
-  return 1 / wanted.reduce((sum, byte, at) => sum + countBits(byte ^ (found[at] ?? 0)), 1);
+  return 1 / wanted.reduce((sum, byte, at) => sum + setBitsIn(byte ^ (found[at] ?? 0)), 1);
 }

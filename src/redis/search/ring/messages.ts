@@ -2,7 +2,7 @@
  * The messages of a search in a ring (protocol, Q21 to Q24). A *share* is what one slave finds in some partitions.
  *
  *     PIAZZA INDEXES [name]               to partition 0  ─► a `Catalog` with that index, or with all
- *     PIAZZA SEARCHPART message args …    to any slave    ─► a `ShareStep`
+ *     PIAZZA SEARCHPART message args …    to any slave    ─► a `ShareStep`, unless the message says otherwise
  */
 import type { Partition } from '../../../common/ids.ts';
 import {
@@ -54,10 +54,27 @@ export interface ShareRequest {
   readonly isResp3: boolean;
 }
 
+/** The committed log position at which a share has read a partition. */
+export interface SnapshotPlace {
+  readonly partition: Partition;
+  readonly seq: number;
+}
+
 export type SearchMessage =
   | ShareRequest
   /** Any request for a job must name one of its partitions. */
   | { readonly kind: 'resume'; readonly job: string; readonly partition: Partition }
+  /** Ends a job that will not be resumed. */
+  | { readonly kind: 'drop'; readonly job: string }
+  /** The reply is 1 if no round has written or sealed a key with one of the prefixes behind these positions (Y9). */
+  | {
+      readonly kind: 'check';
+      readonly places: readonly SnapshotPlace[];
+      readonly prefixes: readonly string[];
+    }
+  /** To the conductor. The reply is 1 if it begins no round until `unpause` or for `ms`, and 0 for "ask again". */
+  | { readonly kind: 'pause'; readonly name: string; readonly ms: number }
+  | { readonly kind: 'unpause'; readonly name: string }
   /** The whole catalog, so that indexes are built before their first search, and are dropped. */
   | { readonly kind: 'catalog'; readonly catalog: Catalog };
 
@@ -141,6 +158,13 @@ export const SEARCH_MESSAGE = oneOf<SearchMessage>({
   begin: { partitions, catalog: CATALOG, question, isResp3: flag },
   resume: { job: latin1, partition: partitionIndex },
   catalog: { catalog: CATALOG },
+  drop: { job: latin1 },
+  check: {
+    places: listOf(struct<SnapshotPlace>({ partition: partitionIndex, seq: f64 })),
+    prefixes: listOf(latin1),
+  },
+  pause: { name: latin1, ms: f64 },
+  unpause: { name: latin1 },
 });
 
 const failures = struct<Failures>({ count: f64, lastMessage: latin1, lastKey: latin1 });

@@ -6,6 +6,7 @@
  * larger than the list, and is append-only, so all snapshots share it. A later count therefore reads at most one value
  * per 32 docs of the index.
  */
+import { setBitsIn } from '../../../common/util/bit-count.ts';
 import { isVisible, type DocIdList, type VisibleDocs } from '../index/visible-docs.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
@@ -56,12 +57,6 @@ export class DocumentFrequencies {
   }
 }
 
-export function countBits(word: number): number {
-  const pairs = (word - ((word >>> 1) & 0x5555_5555)) | 0;
-  const nibbles = (pairs & 0x3333_3333) + ((pairs >>> 2) & 0x3333_3333);
-  return Math.imul((nibbles + (nibbles >>> 4)) & 0x0f0f_0f0f, 0x0101_0101) >>> 24;
-}
-
 function* sumInSteps(length: number, sumOf: (from: number, to: number) => number): Work<number> {
   let sum = 0;
   for (let from = 0; from < length; from += DOCS_PER_STEP) {
@@ -79,7 +74,7 @@ function countVisible(docIds: DocIdList, visible: Uint32Array, from: number, to:
 
 function countCommon(words: Uint32Array, visible: Uint32Array, from: number, to: number): number {
   let count = 0;
-  for (let at = from; at < to; at++) count += countBits((words[at] ?? 0) & (visible[at] ?? 0));
+  for (let at = from; at < to; at++) count += setBitsIn((words[at] ?? 0) & (visible[at] ?? 0));
   return count;
 }
 

@@ -2,12 +2,12 @@
 import { isVisible, type DocIdList, type VisibleDocs } from '../index/visible-docs.ts';
 import { Column } from '../structures/column.ts';
 import { seek } from '../structures/doc-id-lists.ts';
-import { countBits } from '../text/document-frequencies.ts';
+import { setBitsIn } from '../../../common/util/bit-count.ts';
 import type { Work } from '../work.ts';
 import { inSteps } from './doc-distances.ts';
 import type { IdRange } from './grid.ts';
 
-type Scope = Pick<VisibleDocs, 'memory' | 'visible' | 'end'>;
+type Scope = Pick<VisibleDocs, 'memory' | 'visible' | 'end' | 'count'>;
 
 export class VectorIds {
   readonly #docIds: Uint32Array;
@@ -30,16 +30,18 @@ export class VectorIds {
 
   isWanted(docId: number): boolean {
     if (this.#among !== undefined) return this.#among[seek(this.#among, docId, 0)] === docId;
-    return docId < this.#scope.end && isVisible(this.#scope.visible, docId);
+    const { visible, end, count } = this.#scope;
+    return docId < end && (count === end || isVisible(visible, docId));
   }
 
   /** An estimate of the fraction of these vectors that is wanted. */
   shareOf(range: IdRange): number {
     const [first, last] = this.#docsOf(range);
     if (this.#among !== undefined) return between(this.#among, first, last).length / (last + 1 - first);
-    const { visible } = this.#scope;
+    const { visible, end, count: visibleCount } = this.#scope;
+    if (visibleCount === end) return 1;
     let count = 0;
-    for (let word = first >>> 5; word <= last >>> 5; word += 1) count += countBits(visible[word] ?? 0);
+    for (let word = first >>> 5; word <= last >>> 5; word += 1) count += setBitsIn(visible[word] ?? 0);
     return Math.min(1, count / (last + 1 - first));
   }
 
@@ -58,13 +60,13 @@ export class VectorIds {
         addIdsOf(among.subarray(start, end), docIds, from, ids),
       );
     }
-    const { visible, end: docsEnd } = this.#scope;
+    const { visible, end: docsEnd, count } = this.#scope;
     const length = seek(docIds, docsEnd, from) - from;
     ids.reserve(ids.length + length);
     yield* inSteps(length, (start, end) => {
       const { values } = ids;
       for (let id = from + start; id < from + end; id += 1)
-        if (isVisible(visible, docIds[id] ?? 0)) values[ids.length++] = id;
+        if (count === docsEnd || isVisible(visible, docIds[id] ?? 0)) values[ids.length++] = id;
     });
   }
 

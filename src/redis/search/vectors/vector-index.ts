@@ -29,7 +29,11 @@ import { fixedThreshold, KthSmallest, type Threshold } from './threshold.ts';
 
 export type { Distances, Vectors };
 
-export type VectorScope = Pick<VisibleDocs, 'memory' | 'visible' | 'end' | 'documentOf'>;
+type Scope = Pick<VisibleDocs, 'memory' | 'visible' | 'end' | 'count'>;
+
+export type VectorScope = Scope & Pick<VisibleDocs, 'documentOf'>;
+
+type Wanted = Pick<Nearest, 'count' | 'efRuntime'>;
 
 const COPIES_PER_STEP = 512;
 
@@ -65,7 +69,7 @@ export class VectorIndex {
 
   *nearest(query: Nearest, among: DocIdList | undefined, snapshot: VectorScope): Work<Distances> {
     const { memory } = snapshot;
-    const task = this.#taskOf(query.vector, snapshot);
+    const task = this.#taskOf(decodeVector(query.vector, this.#field), snapshot);
     const ids = yield* this.#candidatesOf(query, task, new VectorIds(task.docIds, among, snapshot));
     const count = Math.min(query.count, ids.length);
     if (count === 0) return { docIds: NO_DOC_IDS, distances: new Float64Array(0) };
@@ -75,8 +79,21 @@ export class VectorIndex {
     return yield* retainNearest(candidates, count, last.value);
   }
 
+  /** The docs that may be the nearest, for a caller that measures them itself. The `count` nearest lie within `reach`. */
+  *candidates(
+    target: Float64Array,
+    wanted: Wanted,
+    scope: Scope,
+  ): Work<{ docIds: DocIdList; reach: number }> {
+    const task = this.#taskOf(target, scope);
+    const ids = yield* this.#candidatesOf(wanted, task, new VectorIds(task.docIds, undefined, scope));
+    const threshold = new KthSmallest(wanted.count, scope.memory);
+    const { docIds } = yield* scan(task, ids, threshold);
+    return { docIds, reach: threshold.value };
+  }
+
   *inRange(query: VectorRange, among: DocIdList | undefined, snapshot: VectorScope): Work<Distances> {
-    const task = this.#taskOf(query.vector, snapshot);
+    const task = this.#taskOf(decodeVector(query.vector, this.#field), snapshot);
     // Round the radius like the distances, so that using a returned distance as the radius matches that document.
     const radius = fixedThreshold(this.#field.type === 'FLOAT64' ? query.radius : Math.fround(query.radius));
     const ids = new VectorIds(task.docIds, among, snapshot);
@@ -98,7 +115,7 @@ export class VectorIndex {
   }
 
   /** The vectors that the graphs choose, and all wanted ones that are in no graph. */
-  *#candidatesOf({ count, efRuntime }: Nearest, task: ScanTask, ids: VectorIds): Work<Uint32Array> {
+  *#candidatesOf({ count, efRuntime }: Wanted, task: ScanTask, ids: VectorIds): Work<Uint32Array> {
     const isWanted = (docId: number): boolean => ids.isWanted(docId);
     let from = 0;
     for (const graph of this.graphs?.all ?? []) {
@@ -119,8 +136,8 @@ export class VectorIndex {
     return ids.all;
   }
 
-  #taskOf(blob: Buffer, { memory }: VectorScope): ScanTask {
-    const target = normalize(decodeVector(blob, this.#field), this.#field);
+  #taskOf(vector: Float64Array, { memory }: Scope): ScanTask {
+    const target = normalize(vector, this.#field);
     return {
       quantized: this.#quantized,
       docIds: this.#docIds.values.subarray(0, this.#docIds.length),

@@ -288,13 +288,13 @@ export class Saves {
 
 /**
  * Fails early if the cluster does not answer. The dump itself would wait for minutes, which suits a failover but not a
- * lost quorum.
+ * lost quorum. DBSIZE would be a cut, which holds all writes and needs all partitions open at once.
  */
 async function untilReadable({ client }: SaveDeps, signal: AbortSignal, withinMs: number): Promise<void> {
   const late = AbortSignal.timeout(withinMs);
   try {
     await client(AbortSignal.any([signal, late])).withContext(({ cluster, call }) =>
-      cluster.command(['DBSIZE'], { ...call, purpose: 'read' }),
+      cluster.command(['PIAZZA', 'KEYSPACE'], { ...call, purpose: 'read' }),
     );
   } catch (error) {
     if (!late.aborted) throw error;

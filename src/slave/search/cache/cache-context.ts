@@ -3,6 +3,7 @@ import type { PauseLimits } from '../../../common/util/doubling-pause.ts';
 import { codeOf, messageOf } from '../../../common/util/thrown.ts';
 import type { Task } from '../../../common/task.ts';
 import { type IndexManager, OVER_LIMIT } from '../../../redis/search/index/index-manager.ts';
+import type { VectorSetIndexes } from '../vector-sets.ts';
 import type { Limits } from '../../limits.ts';
 import { type CacheConfig, CacheFailure } from './cache-files.ts';
 import type { Origin, Visitor } from './log-origin.ts';
@@ -33,6 +34,7 @@ export interface CacheContext extends CacheConfig {
   readonly store: string;
   readonly limits: () => Limits['search'];
   readonly clock: () => number;
+  readonly vectorSets: () => VectorSetIndexes | undefined;
   /** Returns a name that no file has had. */
   readonly newName: (extension: string) => string;
   /** Called with an internal error. The cache is never needed, so the slave may go on. */

@@ -1,5 +1,5 @@
 /**
- * Opens the loaded graphs of all indexes, and builds the missing ones, one at a time and in free memory only (protocol,
+ * Opens the loaded graphs of all indexes, and builds the missing ones and those of vector sets, one at a time and in free memory only (protocol,
  * Q19). No query waits for that, since it scans what no graph has.
  */
 import { TimeShare } from '../../../common/scheduler.ts';
@@ -31,17 +31,21 @@ export class GraphKeeper {
     this.#context = context;
   }
 
-  /** The next piece of work, if there is any. Indexes take turns. */
-  next(manager: IndexManager): Task | undefined {
-    const indexes = manager.oldestFirst.filter(({ segment }) => segment.fields.graphs.length > 0);
+  /** The next piece of work, if there is any. Indexes and vector sets take turns. */
+  next(manager: IndexManager | undefined): Task | undefined {
+    const indexes = manager?.oldestFirst.filter(({ segment }) => segment.fields.graphs.length > 0) ?? [];
     for (const index of indexes)
       for (const graphs of index.segment.fields.graphs) {
         const closed = graphs.all.find(({ open }) => open === undefined);
         if (closed !== undefined) return this.#open(graphs, closed);
       }
-    for (let left = indexes.length; left > 0; left -= 1) {
-      const index = indexes[(this.#turn += 1) % indexes.length];
-      const task = index && this.#nextBuild(manager, index);
+    const sets = this.#context.vectorSets();
+    const builds = [
+      ...indexes.map((index) => () => manager && this.#nextBuild(manager, index)),
+      ...(sets?.graphs.map((graphs) => () => this.#buildOf(graphs, sets.freeBytes)) ?? []),
+    ];
+    for (let left = builds.length; left > 0; left -= 1) {
+      const task = builds[(this.#turn += 1) % builds.length]?.();
       if (task !== undefined) return task;
     }
     return undefined;
@@ -51,9 +55,9 @@ export class GraphKeeper {
     const segment = index.graphedSegment;
     if (segment === undefined) return undefined;
     for (const graphs of segment.fields.graphs) {
-      const plan = planOf(graphs, this.#context.limits());
-      const tools = plan !== undefined && this.#mayBegin(plan, manager) ? this.#tools : undefined;
-      if (plan !== undefined && tools !== undefined) return this.#build(tools, graphs, plan);
+      // Each retry of an unloaded index would drop the graph again.
+      const task = this.#buildOf(graphs, manager.isShortOfMemory ? 0 : manager.freeBytes);
+      if (task !== undefined) return task;
     }
     // The new segment of a compaction has all graphs that it can get for now, so it need not wait for more.
     if (segment !== index.segment) index.segment.dropGraphs();
@@ -66,11 +70,16 @@ export class GraphKeeper {
     return library?.isPresent() === true ? { files, library } : undefined;
   }
 
-  #mayBegin({ isSmall, bytes }: GraphPlan, manager: IndexManager): boolean {
+  #buildOf(graphs: FieldGraphs, freeBytes: number): Task | undefined {
+    const plan = planOf(graphs, this.#context.limits());
+    const tools = plan !== undefined && this.#mayBegin(plan, freeBytes) ? this.#tools : undefined;
+    return plan && tools && this.#build(tools, graphs, plan);
+  }
+
+  #mayBegin({ isSmall, bytes }: GraphPlan, freeBytes: number): boolean {
     const nowMs = this.#context.clock();
     if (nowMs < this.#pausedUntil || (isSmall && this.#smallBuilds.pauseMs(nowMs) > 0)) return false;
-    // Each retry of an unloaded index would drop the graph again.
-    return (1 + SPARE_SHARE) * bytes <= manager.freeBytes && !manager.isShortOfMemory;
+    return (1 + SPARE_SHARE) * bytes <= freeBytes;
   }
 
   *#open(graphs: FieldGraphs, graph: Graph): Task {

@@ -18,11 +18,16 @@ import { SavedIndexes } from './saved-indexes.ts';
 /** No further index is saved once a round has taken this long, since the log moves on until its commit. */
 const ROUND_MS = 200;
 
+/** An index is at rest after so long without a write. It may then be saved once without waiting for the pause of saves. */
+const REST_MS = 2_000;
+
 export class IndexCache {
   saved: SavedIndexes | undefined;
   readonly #graphs: GraphKeeper;
   readonly #context: CacheContext;
   readonly #saves = new TimeShare('indexCache');
+  /** For each index, its count of writes at the last review, and when it will be at rest if that stays. */
+  readonly #rests = new WeakMap<SearchIndex, { readonly writes: number; readonly atMs: number }>();
   #subject: Subject | undefined;
   #isBusy = false;
   #isGraphing = false;
@@ -30,6 +35,7 @@ export class IndexCache {
   #hasGarbage = false;
   #hasFollowed = false;
   #reviewAt = -Infinity;
+  #graphsReviewAt = -Infinity;
   #failures = 0;
   #pausedUntil = -Infinity;
   #givesUpAt: number | undefined;
@@ -46,11 +52,29 @@ export class IndexCache {
     const nowMs = this.#context.clock();
     const isReview = nowMs >= this.#reviewAt;
     if (isReview) this.#reviewAt = nowMs + this.#context.limits().reviewMs;
-    if (isReview && !this.#isGraphing) this.#tendGraphs();
     const task = this.#isBusy ? undefined : this.#nextTask(isReview, nowMs);
     if (task === undefined) return;
     this.#isBusy = true;
     runTask(task, undefined, () => (this.#isBusy = false));
+  }
+
+  /** Works on the graphs of the subject's indexes, and of vector sets. */
+  tendGraphs(): void {
+    const nowMs = this.#context.clock();
+    if (this.#isGraphing || nowMs < this.#graphsReviewAt) return;
+    this.#graphsReviewAt = nowMs + this.#context.limits().reviewMs;
+    const task = this.#graphs.next(this.#subject?.manager);
+    if (task === undefined) return;
+    this.#isGraphing = true;
+    runTask(task, undefined, () => {
+      this.#isGraphing = false;
+      this.#hasGarbage = true;
+      this.#reviewAt = this.#graphsReviewAt = -Infinity;
+    });
+  }
+
+  noteGarbage(): void {
+    this.#hasGarbage = true;
   }
 
   /** Deletes the files once this has been called for so long. */
@@ -67,17 +91,6 @@ export class IndexCache {
     this.#hasFollowed = this.#hasGarbage = true;
   }
 
-  #tendGraphs(): void {
-    const task = this.#subject && this.#graphs.next(this.#subject.manager);
-    if (task === undefined) return;
-    this.#isGraphing = true;
-    runTask(task, undefined, () => {
-      this.#isGraphing = false;
-      this.#hasGarbage = true;
-      this.#reviewAt = -Infinity;
-    });
-  }
-
   #nextTask(isReview: boolean, nowMs: number): Task | undefined {
     const subject = this.#subject;
     if (subject !== undefined && this.saved === undefined) return this.#load(subject);
@@ -89,14 +102,25 @@ export class IndexCache {
   }
 
   #dueSaves(nowMs: number): readonly SearchIndex[] {
-    if (nowMs < this.#pausedUntil || this.#saves.pauseMs(nowMs) > 0) return [];
-    return this.#subject?.manager.oldestFirst.filter((index) => this.saved?.isSaveDue(index)) ?? [];
+    if (nowMs < this.#pausedUntil) return [];
+    const isPaused = this.#saves.pauseMs(nowMs) > 0;
+    const indexes = this.#subject?.manager.oldestFirst ?? [];
+    return indexes.filter(
+      (index) => (this.#isAtRest(index, nowMs) || !isPaused) && this.saved?.isSaveDue(index),
+    );
+  }
+
+  #isAtRest(index: SearchIndex, nowMs: number): boolean {
+    const rest = this.#rests.get(index);
+    if (rest?.writes === index.writes) return nowMs >= rest.atMs;
+    this.#rests.set(index, { writes: index.writes, atMs: nowMs + REST_MS });
+    return false;
   }
 
   *#load(subject: Subject): Task {
     this.saved = new SavedIndexes(this.#context, subject);
     yield* this.saved.load();
-    this.#reviewAt = -Infinity;
+    this.#reviewAt = this.#graphsReviewAt = -Infinity;
   }
 
   *#write(saved: SavedIndexes | undefined, due: readonly SearchIndex[]): Task {
@@ -119,9 +143,13 @@ export class IndexCache {
       throw new CacheFailure('the disk is nearly full');
     }
     const beganAt = clock();
-    for (const index of due)
-      if (clock() - beganAt < ROUND_MS && this.saved === saved) yield* saved.save(index);
-    if (due.length > 0) this.#saves.charge(beganAt, clock());
+    for (const index of due) {
+      if (clock() - beganAt >= ROUND_MS || this.saved !== saved) break;
+      this.#rests.set(index, { writes: index.writes, atMs: Infinity });
+      yield* saved.save(index);
+    }
+    // A new charge would replace a pause that is still owed.
+    if (due.length > 0 && this.#saves.pauseMs(beganAt) === 0) this.#saves.charge(beganAt, clock());
     if (saved.isCommitDue) yield* saved.commit();
   }
 
@@ -133,7 +161,8 @@ export class IndexCache {
     this.saved?.forgetUnless(new Set(names));
     const indexes = [...(this.#subject?.manager.byName.values() ?? [])];
     const graphs = indexes.flatMap(({ segments }) => segments.flatMap(graphFilesOf));
-    const needed = new Set([...(this.saved?.fileNames ?? []), ...graphs, this.#graphs.building]);
+    const ofSets = this.#context.vectorSets()?.graphs.flatMap(({ all }) => all.map(({ file }) => file.name));
+    const needed = new Set([this.saved?.fileNames, graphs, ofSets, this.#graphs.building].flat());
     for (const name of names) if (!needed.has(name)) yield* files.remove(name);
   }
 }

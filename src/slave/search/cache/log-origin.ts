@@ -1,5 +1,5 @@
 /** Ties saved indexes to one entry of the partition's log, and finds what has changed since (protocol, Q20). */
-import type { Key } from '../../../common/ids.ts';
+import { type Key, SWAPS } from '../../../common/ids.ts';
 import { EffectReader, type Entry, isFlush } from '../../log/entry.ts';
 import type { Replica } from '../../replication/replica.ts';
 import type { Table } from '../../tables/tables.ts';
@@ -72,6 +72,7 @@ export function visitChanges(
     const entry = log.entryAt(seq);
     if (entry === undefined || isFlush(entry)) return false;
     for (const effect = new EffectReader(entry); effect.next();) {
+      if (effect.database === SWAPS) return false;
       if (effect.database !== database) continue;
       const name = effect.buffer.toString('latin1', effect.keyFrom, effect.keyTo) as Key; // Any bytes can be a key.
       // Behind the origin, a key may still be the document that this write replaces.

@@ -8,7 +8,14 @@
  * Invariant: every document of a ready partition is indexed or stale, and no other key of that partition has a live doc
  * unless it is stale.
  */
-import { isHidden, type Key, nameOf, type Partition, partition as partitionAt } from '../../../common/ids.ts';
+import {
+  isHidden,
+  type Key,
+  keyIn,
+  nameOf,
+  type Partition,
+  partition as partitionAt,
+} from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { partitionOfKey, type Sharding } from '../../../common/slot.ts';
 import { Failure } from '../../../common/reply.ts';
@@ -19,7 +26,7 @@ import type { SearchIndex } from '../../../redis/search/index/search-index.ts';
 import { advance, DOCS_PER_STEP, type Work } from '../../../redis/search/work.ts';
 import { canResume, type Host, isMember, type Replica } from '../../replication/replica.ts';
 import { noteBroken, unlessBroken } from '../../replication/table-damage.ts';
-import { lookup } from '../../tables/tables.ts';
+import { lookup, type Table } from '../../tables/tables.ts';
 import { Definitions } from './definitions.ts';
 import { RingFinder } from './ring-finder.ts';
 import { type Covered, RingSubject } from './ring-subject.ts';
@@ -32,7 +39,7 @@ export interface RingDeps {
     data: Pick<IndexSource, 'scan' | 'partitionOf'> & Pick<IndexSource['committed'], 'find'>,
   ): IndexSource;
   /** The committed keys of database 0. */
-  entriesOf(replica: Replica): Iterable<readonly [Key, Entry]>;
+  entriesOf(replica: Replica, stored: number): Iterable<readonly [Key, Entry]>;
   hasQuarantined(partition: Partition): boolean;
   /** Called when a partition that the slave owns has become ready. */
   onIndexed(): void;
@@ -43,6 +50,11 @@ const UNREADABLE = new CommandError(new Failure('ERR the document is damaged on 
 interface Left {
   readonly partition: Partition;
 }
+
+const indexedIn = ({ databaseMap }: Table): number => databaseMap?.stored(0) ?? 0;
+
+/** A table leaves the indexes when another database takes the place of its database 0. */
+const isSwappedOut = ({ table }: Covered): boolean => table.ringIndexes === undefined;
 
 export class RingIndexes {
   readonly manager: IndexManager;
@@ -93,7 +105,11 @@ export class RingIndexes {
     for (let index = 0; index < replicas.length; index += 1) {
       const replica = replicas[index];
       const isWanted = replica !== undefined && this.#isWanted(replica);
-      if (this.#covered[index]?.table !== (isWanted ? replica.table : undefined))
+      const covered = this.#covered[index];
+      if (
+        covered?.table !== (isWanted ? replica.table : undefined) ||
+        (covered !== undefined && isSwappedOut(covered))
+      )
         this.#replace(partitionAt(index), isWanted ? replica : undefined);
     }
     return this.#covered;
@@ -122,8 +138,8 @@ export class RingIndexes {
   /** A damaged table leaves, and is searched no more. So its unreadable document only counts as absent, or as failed. */
   #find(partition: Partition, key: Key): Entry | undefined {
     const { host } = this.#deps;
-    const table = this.#covered[partition]?.table;
-    const entry = table && unlessBroken(host, table, () => lookup(host.tables, table, key));
+    const { table, database = 0 } = this.#covered[partition] ?? {};
+    const entry = table && unlessBroken(host, table, () => lookup(host.tables, table, keyIn(database, key)));
     if (table?.isDamaged === true && isHidden(key)) throw UNREADABLE;
     return entry;
   }
@@ -142,7 +158,12 @@ export class RingIndexes {
     if (old !== undefined) old.table.ringIndexes = undefined;
     if (old !== undefined && hasIndexes) this.#unswept.add({ partition });
     for (const index of this.manager.all) index.failures.forget(partition);
-    this.#covered[partition] = replica && { replica, table: replica.table, isScanned: !hasIndexes };
+    this.#covered[partition] = replica && {
+      replica,
+      table: replica.table,
+      database: indexedIn(replica.table),
+      isScanned: !hasIndexes,
+    };
     if (replica !== undefined) replica.table.ringIndexes = this.manager;
     if (hasIndexes) this.#changes ??= this.#applyChanges();
   }
@@ -196,7 +217,7 @@ export class RingIndexes {
   *#entriesOf(covered: Covered): Iterable<readonly [Key, Entry]> {
     noteProgress();
     try {
-      for (const found of this.#deps.entriesOf(covered.replica)) {
+      for (const found of this.#deps.entriesOf(covered.replica, covered.database)) {
         yield found;
         if (!this.#isCovered(covered)) return;
       }

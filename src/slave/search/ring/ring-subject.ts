@@ -21,6 +21,8 @@ import {
 export interface Covered {
   readonly replica: Replica;
   readonly table: Table;
+  /** The stored number of database 0. If that changes, the table leaves and comes again. */
+  readonly database: number;
   isScanned: boolean;
 }
 
@@ -77,7 +79,7 @@ export class RingSubject implements Subject {
       const one = covered[origin.partition];
       if (
         one !== undefined &&
-        (isStillAt(origin, one.replica) || visitChanges(origin, one.replica, 0, visit))
+        (isStillAt(origin, one.replica) || visitChanges(origin, one.replica, one.database, visit))
       )
         known.set(origin.partition, one);
     }

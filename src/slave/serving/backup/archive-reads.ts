@@ -39,7 +39,7 @@ const LOG_BYTES_MAX = 1 << 20;
 
 const elsewhere = new Failure('ERR this is another slave, or another cluster');
 
-type ArchiveHost = Omit<SnapshotHost, 'submit' | 'whenSure'>;
+type ArchiveHost = Omit<SnapshotHost, 'checkpoint' | 'whenSure'>;
 
 interface ArchiveRead extends Omit<ArchiveReply, 'wall'> {
   readonly entries: readonly Entry[];

@@ -10,38 +10,30 @@
  *                                                           a page from this slot on, after this key, or from this element of
  *                                                           the key on; WAIT; AGAIN; or GONE. Covers one database (`PIAZZA IN`)
  *     PIAZZA SNAPSHOT REST partition name                   for how many milliseconds nothing should be read
- *     (`backup-throttle.ts`) PIAZZA SNAPSHOT SALVAGE partition name                SALVAGED: this damaged slave has the
- *     last replica, and READ
+ *                                                           (`backup-throttle.ts`)
+ *     PIAZZA SNAPSHOT SALVAGE partition name                SALVAGED: this damaged slave has the last replica, and READ
  *                                                           gives what is intact (`salvage.ts`); or OK
  *     PIAZZA SNAPSHOT CLOSE partition name                  OK
  *
- * For a backup of all slaves at one instant, writes are paused briefly (`pause.ts`). FILL checkpoints the tables in
- * advance, HOLD pauses the writes, and TAKE takes the snapshot and resumes them. These commands come between OPEN and
- * the first READ:
+ * A backup of a ring opens a snapshot at each owner, and sends `PIAZZA CUT backup`, which fixes all partitions at one
+ * instant (`cut.ts`). That needs no checkpoint. Before the first READ, it names the positions of the cut's reply:
  *
- *     PIAZZA SNAPSHOT FILL partition name                   FILLED: a pause would be short; WAIT; or GONE
- *     PIAZZA SNAPSHOT HOLD partition name                   HELD: no write is answered from now on; or why not
- *     PIAZZA SNAPSHOT TAKE partition name                   TAKEN: the pause was held until now, and is over; or why not
+ *     PIAZZA SNAPSHOT TAKE partition name partition seq …   TAKEN: READ shows these positions; or GONE
  *
- * Once a cross-partition transaction has written to a partition, READ needs either that pause or a barrier
- * (`barrier-commands.ts`), unless the reader salvages. A reader asks in advance:
- *
- *     PIAZZA SNAPSHOT PARTICIPATED partition -              1 if that holds for any partition at this slave, or 0
- *
- * The partition is the first argument, since the gateway routes by it. Replies on a link are ordered, so only HOLD may
- * wait for the disk; the other commands reply WAIT, and the reader retries. AGAIN means that the page is only partly
+ * The gateway routes by the name, or else by the partition. Replies on a link are ordered, so no command may wait for
+ * the disk: READ replies WAIT instead, and the reader retries. AGAIN means that the page is only partly
  * built, and the reader must retry at once. GONE means that this slave does not own the partition, or that the snapshot
  * has ended. The reader then opens a new snapshot.
  *
- * The snapshot contains every write acknowledged before OPEN arrived: once ownership is confirmed, those writes are in
- * this slave's log, and the snapshot waits until the table is checkpointed to the end of that log. A later change of
- * owner does not affect this, unless the table is wiped.
+ * Without a cut, too, the snapshot contains every write acknowledged before OPEN arrived: once ownership is confirmed,
+ * those writes are in this slave's log, and the snapshot waits until the table is checkpointed to the end of that log.
+ * A later change of owner does not affect this, unless the table is wiped.
  *
  * A snapshot uses disk space for records that change before they are read. So only a few may be open, and each ends
  * when its reader goes silent or the disk is nearly full.
  */
 import { countOf } from '../../../redis/resp/parse/count.ts';
-import { textOf, wrongArity } from '../../../redis/resp/errors.ts';
+import { syntaxError, textOf, wrongArity } from '../../../redis/resp/errors.ts';
 import { timeOf } from '../../../redis/keyspace/time.ts';
 import { KEY_BYTES_MAX } from '../../../common/limits.ts';
 import { partitionIn, slotIn } from '../../../redis/resp/parse/partition-args.ts';
@@ -49,12 +41,11 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import { key, type Partition } from '../../../common/ids.ts';
 import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
 import { after, type Instant } from '../../../common/time.ts';
-import { isAuthority, isOpen } from '../../replication/replica.ts';
+import type { Answering } from '../../../redis/frontend/session/local-slave.ts';
 import { isOwnerNow } from '../requests/authority.ts';
 import { ownersTime } from '../reads/committed-reads.ts';
 import { isReplaceable, refusalForDamage } from '../requests/damage-replies.ts';
 import { unlessBroken } from '../../replication/table-damage.ts';
-import { isHeldNow, TOO_SHORT } from './pause.ts';
 import { BackupThrottle } from './backup-throttle.ts';
 import { badPlace, GONE, type StoredPlace, WAIT } from '../reads/scan.ts';
 import { type PartRequest, StoredSnapshot } from './stored-snapshot.ts';
@@ -62,18 +53,9 @@ import { StoredDatabases } from './stored-databases.ts';
 import { Salvage } from './salvage.ts';
 import { backupPageOf } from './backup-page.ts';
 import { scanStartOf, slotOf } from '../../../common/slot.ts';
-import {
-  checkpointAll,
-  type Link,
-  no,
-  type Part,
-  type Snapshot,
-  type SnapshotHost,
-  TAKEN,
-} from './open-snapshot.ts';
-import { capture, liftIfBroken, quiesce, release } from './barrier-commands.ts';
-import { hasLocks, hasParticipated } from './lock-barrier.ts';
-import { NEEDS_BARRIER, TOO_MANY_BACKUPS } from '../../../common/message/snapshot.ts';
+import { checkpointAll, type Part, type SnapshotHost } from './open-snapshot.ts';
+import { Cut } from './cut.ts';
+import { snapshotNameOf, TOO_MANY_BACKUPS } from '../../../common/message/snapshot.ts';
 
 /**
  * The maximum number of open snapshots. Saving an RDB file also reads from a snapshot, so this lets all servers of a
@@ -93,11 +75,27 @@ const BACKUP = /^[0-9a-f]{16}$/;
 const badBackup = new Failure('ERR a backup is named by 16 hex digits');
 const tooMany = new Failure(`ERR ${TOO_MANY_BACKUPS}`);
 const nearlyFull = new Failure('ERR a slave has too little free disk space for a backup');
-const needsBarrier = new Failure(`ERR ${NEEDS_BARRIER}`);
 
-const FILLED = new Simple('FILLED');
-const HELD = new Simple('HELD');
+const TAKEN = new Simple('TAKEN');
 const SALVAGED = new Simple('SALVAGED');
+
+type Link = Pick<Answering, 'database' | 'reply'>;
+
+interface Snapshot {
+  readonly name: string;
+  readonly backup: string;
+  readonly link: object;
+  readonly openedAt: Instant;
+  usedAt: Instant;
+  /** Undefined until this slave's ownership is confirmed, or a cut is taken. */
+  parts: Map<Partition, Part> | undefined;
+  /** The snapshot of the store, once all parts are checkpointed. A cut has its own. */
+  stored: StoredSnapshot | undefined;
+  readonly cut: Cut;
+  isCut: boolean;
+  /** The partitions for which the reader has sent SALVAGE, each with whether the reply was SALVAGED. */
+  readonly salvaged: Map<Partition, boolean>;
+}
 
 export class Snapshots {
   readonly #host: SnapshotHost;
@@ -119,18 +117,17 @@ export class Snapshots {
   take(link: Link, args: readonly Buffer[]): void {
     const from = this.#host.now();
     const reply = this.#answer(link, args);
-    if (reply !== 'later') link.reply(reply);
+    link.reply(reply);
     this.#taken += 1;
     if (Array.isArray(reply))
       this.#throttle.made(from, this.#host.now(), this.#host.commandCount() - this.#taken);
   }
 
-  #answer(link: Link, [arg = EMPTY, index, name, ...rest]: readonly Buffer[]): Reply | 'later' {
+  #answer(link: Link, [arg = EMPTY, index, name, ...rest]: readonly Buffer[]): Reply {
     if (name === undefined) return wrongArity('piazza|snapshot');
     const partition = partitionIn(index, this.#partitions);
     if (partition instanceof Failure) return partition;
-    const subcommand = textOf(arg).toLowerCase();
-    switch (subcommand) {
+    switch (textOf(arg).toLowerCase()) {
       case 'open':
         return this.#begin(link, partition, textOf(name), rest);
       case 'read':
@@ -139,31 +136,11 @@ export class Snapshots {
         return this.#salvage(partition, textOf(name));
       case 'rest':
         return this.#rest(textOf(name));
-      case 'participated':
-        return Number(this.#host.state.replicas.some(hasParticipated));
+      case 'take':
+        return this.#takeCut(textOf(name), rest);
       case 'close':
         this.#end(textOf(name));
         return OK;
-      default:
-        return this.#answerJoint(link, subcommand, textOf(name), rest);
-    }
-  }
-
-  /** Answers the commands by which all slaves take their snapshots together. */
-  #answerJoint(link: Link, subcommand: string, name: string, rest: readonly Buffer[]): Reply | 'later' {
-    switch (subcommand) {
-      case 'fill':
-        return this.#checkpoint(name);
-      case 'hold':
-        return this.#hold(link, name);
-      case 'take':
-        return this.#takeHeld(name);
-      case 'quiesce':
-        return quiesce(this.#host, this.#open.get(name), rest);
-      case 'capture':
-        return capture(this.#host, this.#open.get(name));
-      case 'release':
-        return release(this.#host, this.#open.get(name));
       default:
         return wrongArity('piazza|snapshot');
     }
@@ -182,16 +159,6 @@ export class Snapshots {
       const isOver = now >= after(openedAt, LIFE_MS);
       if (isLowOnSpace || isOver || now >= after(usedAt, UNREAD_MS)) this.#end(name);
     }
-    for (const snapshot of this.#open.values()) liftIfBroken(this.#host, snapshot);
-  }
-
-  /** Reports that a snapshot's pause is held or, if `why` is given, broken. */
-  paused(name: string, why: string | undefined): void {
-    const snapshot = this.#open.get(name);
-    if (snapshot === undefined) return;
-    snapshot.why = why;
-    snapshot.held?.answer(why === undefined ? HELD : no(this.#host.state, why));
-    snapshot.held = undefined;
   }
 
   /** Answers REST. This also keeps the snapshot alive while the reader is blocked on writing the backup. */
@@ -202,51 +169,21 @@ export class Snapshots {
     return this.#throttle.leftMs(now);
   }
 
-  #checkpoint(name: string): Reply {
-    const snapshot = this.#open.get(name);
-    if (snapshot === undefined) return GONE;
-    const { parts, size } = snapshot;
-    const now = this.#host.now();
-    snapshot.usedAt = now;
-    if (parts === undefined) return WAIT;
-    if (this.#host.state.host.damage !== undefined) return this.#refusalOf([...parts.values()]);
-    const isReady = checkpointAll(this.#host, parts);
-    const replicas = Array.from(parts.values(), ({ replica }) => replica);
-    // A partition that was handed over since OPEN could still be read here, but its writes cannot be paused.
-    if (parts.size < size || !replicas.every(isOpen)) return GONE;
-    // A paused snapshot is valid only while this slave holds its ownership leases, so renew them before the pause.
-    this.#host.tellUse(now);
-    return isReady && replicas.every((replica) => isAuthority(replica, now)) ? FILLED : WAIT;
-  }
-
-  /** Handles HOLD. The reply comes within `PAUSE_MS`. */
-  #hold(link: Link, name: string): Reply | 'later' {
-    const snapshot = this.#open.get(name);
-    if (snapshot?.parts === undefined || snapshot.held !== undefined || snapshot.isExact) return GONE;
-    snapshot.held = link.defer();
-    this.#host.submit({ kind: 'pause', name, partitions: [...snapshot.parts.keys()] });
-    return 'later';
-  }
-
   /** Handles TAKE, which may be repeated if its reply is lost. */
-  #takeHeld(name: string): Reply {
+  #takeCut(name: string, args: readonly Buffer[]): Reply {
+    const seqs = seqsIn(args, this.#partitions);
+    if (seqs === undefined) return syntaxError;
     const snapshot = this.#open.get(name);
-    if (snapshot?.parts === undefined) return GONE;
-    if (snapshot.isExact) return TAKEN;
-    const now = this.#host.now();
-    const isLocked = [...snapshot.parts.values()].some(({ replica }) =>
-      hasLocks(replica, snapshot.barrier?.lost),
-    );
-    if (isLocked) snapshot.why = 'was in the middle of a transaction';
-    const isHeld = !isLocked && isHeldNow(this.#host.state, name, now) && this.#host.isAwake();
-    if (isHeld) {
-      snapshot.stored?.store.close();
-      snapshot.stored = new StoredSnapshot(this.#host.state.host.tables, snapshot.parts.values());
-      snapshot.isExact = true;
-      snapshot.usedAt = now;
-    }
-    this.#host.submit({ kind: 'resume', name });
-    return isHeld ? TAKEN : no(this.#host.state, snapshot.why ?? TOO_SHORT);
+    const parts = snapshot?.cut.partsAt(seqs);
+    if (snapshot === undefined || parts === undefined) return GONE;
+    const { state } = this.#host;
+    if (state.host.damage !== undefined) return this.#refusalOf([...parts.values()]);
+    // A late repetition of the cut must not change what is being read.
+    state.cuts.delete(snapshot.backup);
+    snapshot.parts = parts;
+    snapshot.isCut = true;
+    snapshot.usedAt = this.#host.now();
+    return TAKEN;
   }
 
   /** Handles OPEN. A backup has one snapshot per slave, so an OPEN repeated after a lost reply replaces the first. */
@@ -261,42 +198,28 @@ export class Snapshots {
     }
     for (const one of this.#open.values()) if (one.backup === backup) this.#end(one.name);
     if (state.host.isLowOnSpace) return nearlyFull;
-    if (this.#open.size >= SNAPSHOTS_MAX) this.#endTransferred();
     if (this.#open.size >= SNAPSHOTS_MAX) return tooMany;
     this.#count += 1;
     const now = this.#host.now();
-    const name = `${state.config.nonce}-${this.#count}`;
+    const name = snapshotNameOf(`${state.config.nonce}-${this.#count}`, state.config.self.slave);
     const times = { openedAt: now, usedAt: now };
     const snapshot: Snapshot = {
       name,
       backup,
       link,
-      size: partitions.length,
       parts: undefined,
       stored: undefined,
       ...times,
-      held: undefined,
-      why: undefined,
-      isExact: false,
+      cut: new Cut(state),
+      isCut: false,
       salvaged: new Map(),
     };
     this.#open.set(name, snapshot);
+    state.cuts.set(backup, snapshot.cut);
     this.#host.whenSure((since) => {
-      snapshot.parts = this.#ownedAmong(partitions, since);
+      snapshot.parts ??= this.#ownedAmong(partitions, since);
     });
     return Buffer.from(name);
-  }
-
-  /**
-   * Ends snapshots whose partitions have all been reconfigured, since their CLOSE may have been routed to a new owner.
-   */
-  #endTransferred(): void {
-    const { replicas } = this.#host.state;
-    for (const { name, parts } of this.#open.values()) {
-      const isKept = ([partition, { replica, role }]: [Partition, Part]): boolean =>
-        replicas[partition] === replica && replica.role === role;
-      if (parts !== undefined && ![...parts].some(isKept)) this.#end(name);
-    }
   }
 
   #ownedAmong(partitions: readonly Partition[], since: Instant): Map<Partition, Part> {
@@ -309,7 +232,6 @@ export class Snapshots {
       const time = timeOf(ownersTime(replica, { now, wall }), wall);
       parts.set(partition, {
         replica,
-        role: replica.role,
         table: replica.table,
         seq: replica.log.end.seq,
         time,
@@ -319,7 +241,7 @@ export class Snapshots {
     return this.#host.isAwake() ? parts : new Map<Partition, Part>();
   }
 
-  #read(place: Omit<PartRequest, 'time'>, name: string, rest: readonly Buffer[]): Reply {
+  #read(place: Pick<PartRequest, 'partition' | 'database'>, name: string, rest: readonly Buffer[]): Reply {
     const { partition } = place;
     const from = placeIn(rest, partition, this.#partitions);
     if (from === undefined) return badPlace;
@@ -328,13 +250,16 @@ export class Snapshots {
     snapshot.usedAt = this.#host.now();
     if (snapshot.parts === undefined) return WAIT;
     const { host } = this.#host.state;
-    if (snapshot.stored === undefined && checkpointAll(this.#host, snapshot.parts))
-      snapshot.stored = new StoredSnapshot(host.tables, snapshot.parts.values());
+    if (!snapshot.isCut && snapshot.stored === undefined && checkpointAll(this.#host, snapshot.parts))
+      snapshot.stored = new StoredSnapshot(
+        host.tables,
+        Array.from(snapshot.parts.values(), ({ replica }) => replica),
+      );
     const part = snapshot.parts.get(partition);
     if (part === undefined) return GONE;
-    const asked = { time: part.time, ...place };
+    const asked = { time: part.time, memtables: part.memtables, ...place };
     if (snapshot.salvaged.get(partition) === true) return this.#salvagedPage(part, asked, from);
-    const read = (): Reply => storedPage(snapshot, asked, from);
+    const read = (): Reply => (part.stored ?? snapshot.stored)?.pageOf(asked, from, snapshot.usedAt) ?? WAIT;
     const page = host.damage === undefined ? unlessBroken(host, part.table, read) : undefined;
     return page ?? this.#refusalOf([part], snapshot.salvaged.has(partition));
   }
@@ -371,18 +296,22 @@ export class Snapshots {
     const snapshot = this.#open.get(name);
     if (snapshot === undefined) return;
     this.#open.delete(name);
-    snapshot.stored?.store.close();
-    snapshot.held?.answer(GONE);
-    const isPaused = snapshot.held !== undefined || this.#host.state.pauses.has(name);
-    if (isPaused || snapshot.barrier !== undefined) this.#host.submit({ kind: 'resume', name });
+    this.#host.state.cuts.delete(snapshot.backup);
+    snapshot.stored?.close();
+    snapshot.cut.close();
   }
 }
 
-function storedPage(snapshot: Snapshot, asked: PartRequest, from: StoredPlace): Reply {
-  const { stored, isExact, barrier, salvaged, usedAt } = snapshot;
-  if (stored === undefined) return WAIT;
-  const isAllowed = isExact || barrier?.stage === 'released' || salvaged.has(asked.partition);
-  return stored.hasParticipated && !isAllowed ? needsBarrier : stored.pageOf(asked, from, usedAt);
+/** `partition seq [partition seq …]` */
+function seqsIn(args: readonly Buffer[], partitions: number | undefined): Map<Partition, number> | undefined {
+  const seqs = new Map<Partition, number>();
+  for (let at = 0; at < args.length; at += 2) {
+    const partition = partitionIn(args[at], partitions);
+    const seq = countOf(args[at + 1] ?? EMPTY, 0);
+    if (partition instanceof Failure || seq === undefined) return undefined;
+    seqs.set(partition, seq);
+  }
+  return seqs.size > 0 ? seqs : undefined;
 }
 
 /** `slot [key [element]]` */

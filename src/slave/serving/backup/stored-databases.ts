@@ -11,6 +11,7 @@ import {
   type TableId,
   visibleSpans,
 } from '../../log/store-layout.ts';
+import { isDeletion } from '../../tables/pinned-memtables.ts';
 import { checkRecord, decodeRecord, keyOfRecord } from '../../tables/record.ts';
 import type { StoreSnapshot } from '../../../storage/table-store.ts';
 
@@ -44,10 +45,13 @@ export class StoredDatabases {
   catalog(): readonly (readonly Buffer[])[] {
     const { from, to } = databaseSpan(this.#id, INDEXES);
     return (this.#catalog ??= commandsIn(
-      this.#store.range(from, to, { records: Infinity, bytes: Infinity }).map((record) => {
-        const { value } = decodeRecord(record.key, record.value);
-        return [keyOfRecord(record), { value: Buffer.from(value) }];
-      }),
+      this.#store
+        .range(from, to, { records: Infinity, bytes: Infinity })
+        .filter((record) => !isDeletion(record))
+        .map((record) => {
+          const { value } = decodeRecord(record.key, record.value);
+          return [keyOfRecord(record), { value: Buffer.from(value) }];
+        }),
     ));
   }
 

@@ -18,6 +18,7 @@ import { keysOf } from '../../../redis/commands/check.ts';
 import type { Client } from '../links/client.ts';
 import type { DataCommands, DataHost } from '../commands/data-commands.ts';
 import { noteReady } from '../writes/write-batch.ts';
+import { CLAIM_MS_MAX } from '../../owner-state/claim.ts';
 import type { GatewayLink, Waiter } from '../../owner-state/waiters.ts';
 
 /** The source of a blocking command, with callbacks for the outcome. */
@@ -25,6 +26,8 @@ export interface Caller {
   readonly gateway?: GatewayLink;
   readonly id?: number;
   readonly since: number;
+  /** Set for a part of a command over several partitions. Called when it is woken. */
+  readonly woken?: ((waiter: Waiter) => void) | undefined;
   /** Called when the waiter was served. For a gateway, `reply` is OK if `waiter.delivery` may be sent. */
   served(waiter: Waiter, reply: Reply): void;
   /** Called when the waiter was removed without having consumed anything. */
@@ -38,7 +41,8 @@ interface Known {
   readonly caller: Caller;
   /** Whether the first reply was given. */
   isAnswered: boolean;
-  stopRetries: () => void;
+  /** Cancels the retries of a blocked waiter, or the time limit of a woken one. */
+  stopTimer: () => void;
 }
 
 export class BlockingCommands {
@@ -82,12 +86,14 @@ export class BlockingCommands {
       group: rule.queue?.(args) ?? rule.type,
       keys,
       since: caller.since,
+      isPart: caller.woken !== undefined,
+      claim: undefined,
       blocked: undefined,
       isWithdrawn: false,
       isServed: false,
       delivery: undefined,
     };
-    this.#known.set(waiter.ticket, { waiter, caller, isAnswered: false, stopRetries: () => undefined });
+    this.#known.set(waiter.ticket, { waiter, caller, isAnswered: false, stopTimer: () => undefined });
     return waiter;
   }
 
@@ -107,8 +113,18 @@ export class BlockingCommands {
   /** Like `withdraw`, but without calling `Caller.dropped`. */
   forget(waiter: Waiter): void {
     waiter.isWithdrawn = true;
-    waiter.blocked?.among.remove(waiter);
+    this.#remove(waiter);
     if (!waiter.isServed) this.#end(waiter);
+  }
+
+  /** The end of a claim makes its key ready for the next waiter. */
+  #remove(waiter: Waiter): void {
+    const { blocked, claim } = waiter;
+    blocked?.among.remove(waiter);
+    const replica = blocked && this.#host.state.replicas[blocked.command.partition];
+    if (claim === undefined || replica === undefined) return;
+    noteReady(this.#host.state, replica, [claim.key], this.#host.now());
+    this.wakeMachine();
   }
 
   /** Triggers a step of the state machine, so that it handles ready keys and finished liveness probes of gateways. */
@@ -123,7 +139,7 @@ export class BlockingCommands {
     // command.
     if (waiter.isServed) return waiter.since;
     if (known !== undefined && waiter.blocked !== undefined && !(reply instanceof Failure)) {
-      this.#retryLater(known, waiter.rule.retryMs?.(args));
+      if (waiter.claim === undefined) this.#retryLater(known, waiter.rule.retryMs?.(args));
       return reply;
     }
     // Tell the gateway that the waiter is gone: if it resends the command, it may get the cached reply "blocked".
@@ -134,11 +150,21 @@ export class BlockingCommands {
 
   #onOutcome(waiter: Waiter, reply: Reply): void {
     if (waiter.isServed) this.#end(waiter)?.caller.served(waiter, reply);
-    else this.#drop(waiter);
+    else if (waiter.claim === undefined) this.#drop(waiter);
+    else this.#onWoken(waiter);
+  }
+
+  /** The gateway need not be told when the claim lapses, since it queues a woken part again if it finds nothing. */
+  #onWoken(waiter: Waiter): void {
+    const known = this.#known.get(waiter.ticket);
+    if (known === undefined) return;
+    known.stopTimer();
+    known.stopTimer = this.#clock.after(CLAIM_MS_MAX, () => this.forget(waiter));
+    known.caller.woken?.(waiter);
   }
 
   #drop(waiter: Waiter): void {
-    waiter.blocked?.among.remove(waiter);
+    this.#remove(waiter);
     const known = this.#end(waiter);
     // A local client that has no first reply yet learns of the drop from that reply.
     if (known?.isAnswered === true || waiter.gateway !== undefined) known?.caller.dropped(waiter);
@@ -148,7 +174,7 @@ export class BlockingCommands {
     const known = this.#known.get(waiter.ticket);
     this.#known.delete(waiter.ticket);
     this.#data.stopListening(waiter.ticket);
-    known?.stopRetries();
+    known?.stopTimer();
     known?.caller.ended?.(waiter);
     return known;
   }
@@ -156,7 +182,7 @@ export class BlockingCommands {
   /** Retries a blocked command every `ms`, for commands that can become ready just because time passes. */
   #retryLater(known: Known, ms: number | undefined): void {
     if (ms === undefined) return;
-    known.stopRetries = this.#clock.after(ms, () => {
+    known.stopTimer = this.#clock.after(ms, () => {
       const { blocked, keys } = known.waiter;
       const replica = blocked && this.#host.state.replicas[blocked.command.partition];
       if (blocked === undefined || replica === undefined) return;

@@ -7,9 +7,10 @@ import { type Partition, partition as partitionAt } from '../../../common/ids.ts
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import type { Clock } from '../../../common/runner.ts';
 import { partitionOfKey, UNSHARDED } from '../../../common/slot.ts';
-import { encodeNotice, type Notice } from '../../../redis/frontend/blocking/link-messages.ts';
+import { encodeNotice, type Notice, WOKEN } from '../../../redis/frontend/blocking/link-messages.ts';
 import { checkCommand } from '../../../redis/commands/check.ts';
 import { partitionIn } from '../../../redis/resp/parse/partition-args.ts';
+import { encodeReply } from '../../../redis/resp/writer.ts';
 import type { Answering } from '../../../redis/frontend/session/local-slave.ts';
 import { type DedupTable, deliveriesOf, type Sender } from '../../log/dedup-table.ts';
 import { waitersOf } from '../../replication/role.ts';
@@ -19,6 +20,7 @@ import type { DataCommands, DataHost } from '../commands/data-commands.ts';
 import { partitionWrite } from '../../request.ts';
 import { dedupTableOf } from '../writes/write-batch.ts';
 import type { BlockingCommands, Caller } from './blocking-commands.ts';
+import { isInDoubt } from './waking.ts';
 import type { Delivery, GatewayLink, Waiter } from '../../owner-state/waiters.ts';
 
 /**
@@ -68,8 +70,8 @@ export class GatewayWaiters {
     this.#clock = clock;
   }
 
-  /** `PIAZZA BLOCK id since command …` */
-  block(client: SlaveClient, [idArg, sinceArg, ...args]: readonly Buffer[]): void {
+  /** `PIAZZA BLOCK id since command …`, or `PIAZZA AWAIT` with the same arguments for a part. */
+  block(client: SlaveClient, [idArg, sinceArg, ...args]: readonly Buffer[], isPart = false): void {
     const link = this.#linkOf(client);
     const id = numberIn(idArg);
     const since = numberIn(sinceArg);
@@ -80,7 +82,8 @@ export class GatewayWaiters {
       return client.connection.reply(notBlocking);
     // Copy the arguments, since a request's buffer is valid only during this turn.
     const command = { spec: checked.spec, args: args.map((arg) => Buffer.from(arg)) };
-    const waiter = this.#blocking.waiterOf(client, command, this.#callerOf(link, id, since));
+    const woken = isPart ? (part: Waiter): void => this.#tellWoken(link, part) : undefined;
+    const waiter = this.#blocking.waiterOf(client, command, { woken, ...this.#callerOf(link, id, since) });
     link.waiters.set(id, waiter);
     this.#blocking.send(client, command, waiter);
   }
@@ -97,12 +100,23 @@ export class GatewayWaiters {
     return { gateway: link, id, since, served, dropped, ended };
   }
 
-  /** `PIAZZA UNBLOCK id` */
+  /** A wake-up is not cached: a gateway that may have missed one queues its parts again (W14). */
+  #tellWoken(link: Link, part: Waiter): void {
+    if (part.delivery !== undefined) return;
+    part.delivery = { number: 0, bytes: encodeReply([part.id, WOKEN], 2) };
+    tell(link, { kind: 'served', partition: this.#partitionOf(part), ...part.delivery });
+  }
+
+  /** `PIAZZA UNBLOCK id`. A part whose keys may have something is woken, so that its client gets no false nil. */
   unblock(client: SlaveClient, [arg]: readonly Buffer[]): Reply {
     const id = numberIn(arg);
     if (id === undefined) return badNumber;
-    const waiter = this.#links.get(client)?.waiters.get(id);
-    if (waiter !== undefined) this.#blocking.forget(waiter);
+    const link = this.#links.get(client);
+    const waiter = link?.waiters.get(id);
+    if (link === undefined || waiter === undefined) return OK;
+    const replica = waiter.isPart ? this.#host.state.replicas[this.#partitionOf(waiter)] : undefined;
+    if (replica !== undefined && isInDoubt(replica, waiter)) this.#tellWoken(link, waiter);
+    this.#blocking.forget(waiter);
     return OK;
   }
 

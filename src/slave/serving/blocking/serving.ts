@@ -15,7 +15,6 @@ import { refusalIn } from '../../../common/fault.ts';
 import type { Key } from '../../../common/ids.ts';
 import { Failure, isNil, NO_LIST, OK, type Reply } from '../../../common/reply.ts';
 import { after, type Instant } from '../../../common/time.ts';
-import { KeyMap } from '../../../common/util/key-map.ts';
 import { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { encodeReply, weightOf } from '../../../redis/resp/writer.ts';
 import { typeOf } from '../../../redis/datatypes/collection.ts';
@@ -29,6 +28,7 @@ import type { State } from '../../state.ts';
 import { answerWhenCommitted } from '../requests/committed-replies.ts';
 import { duringMove, evaluate } from '../requests/evaluation.ts';
 import { dedupTableOf, noteReady, type PendingEntry, type WriteBatch } from '../writes/write-batch.ts';
+import { isLocked, Waking } from './waking.ts';
 import {
   type BlockedCommand,
   type GatewayLink,
@@ -51,7 +51,7 @@ const READ_BYTES_MAX = 64 << 20;
  * that has never blocked, which still runs once.
  */
 export const hasLeft = (waiter: Waiter | undefined): boolean =>
-  waiter?.isWithdrawn === true && waiter.since > 0;
+  waiter?.isWithdrawn === true && waiter.since > 0 && !waiter.isPart;
 
 /** Blocks a command that found nothing. Returns the time at which it first blocked, nil if it may not block, or an error. */
 export function block(
@@ -102,12 +102,21 @@ export function serveReady(state: State, batch: WriteBatch, replica: Replica): v
   const waiters = waitersOf(replica);
   for (const key of waiters?.ready.keys() ?? []) {
     waiters?.ready.delete(key);
+    reviewClaim(replica, key);
     for (const queue of waiters?.queuesAt(key) ?? []) {
       if (serveQueue({ state, batch, pendingEntry: batch.pendingEntry(replica) }, key, queue)) continue;
       return waiters?.ready.set(key, true);
     }
   }
   state.ready.delete(replica);
+}
+
+/** Ends a claim whose clients have left. If their round still has the key, the next waiter keeps its turn meanwhile. */
+function reviewClaim(replica: Replica, key: Key): void {
+  const waiters = waitersOf(replica);
+  if (waiters === undefined || waiters.claimOn(key)?.woken.size !== 0) return;
+  if (isLocked(replica, key)) waiters.postpone(key);
+  else waiters.endClaim(key);
 }
 
 /** Makes the keys ready again whose waiters have met a lock. Call it when a lock may have ended. */
@@ -127,11 +136,13 @@ interface Serving {
 /** Serves a queue's waiters in order. Returns false if the batch filled up first. */
 function serveQueue(serving: Serving, key: Key, queue: WaiterQueue): boolean {
   const { state, batch, pendingEntry } = serving;
+  const waking = new Waking(state, pendingEntry, key);
   for (const waiter of queue.inOrder()) {
     if (batch.isFull) return false;
     try {
       if (!mayHaveSomething(pendingEntry, key, queue)) break;
-      if (!serve(serving, waiter, key) && queue.rule.wakes === 'first') break;
+      const isDone = waiter.isPart ? waking.wake(waiter) : serve(serving, waiter, key);
+      if (!isDone && queue.rule.wakes === 'first') break;
     } catch (error) {
       noteBroken(state.host, pendingEntry.replica.table, error);
       drop(state, waiter);
@@ -152,15 +163,13 @@ function serve(serving: Serving, waiter: Waiter, ready: Key): boolean {
   const { state, batch, pendingEntry } = serving;
   const { blocked } = waiter;
   if (blocked === undefined) return true;
-  const { command } = blocked;
+  const { among, command } = blocked;
+  if (among.wokenBefore(waiter, ready).size > 0) return false;
   const writeSet = batch.writeSetFor(pendingEntry, command);
   writeSet.lookups = lookupsFor(state, pendingEntry.replica, state.host.now, command);
   pendingEntry.readView.begin(false);
   const reply = duringMove(state, writeSet, evaluate(state, writeSet, command.run, command));
-  if (pendingEntry.readView.lockMetBy(writeSet, command.run) !== undefined) {
-    (blocked.among.postponed ??= new KeyMap()).set(ready, ready);
-    return false;
-  }
+  if (pendingEntry.readView.lockMetBy(writeSet, command.run) !== undefined) return among.postpone(ready);
   if (isNil(reply)) {
     writeSet.lookups.isBlocked = true;
     batch.add(pendingEntry, writeSet, command.args);
@@ -170,7 +179,7 @@ function serve(serving: Serving, waiter: Waiter, ready: Key): boolean {
   const fits = waiter.gateway === undefined || fitsRead(batch, writeSet, reply);
   const outcome = fits ? deliver(serving, waiter, { command, writeSet, reply }) : undefined;
   if (outcome === undefined) return drop(state, waiter);
-  blocked.among.remove(waiter);
+  among.remove(waiter);
   waiter.isServed = true;
   const seq = batch.seqOf(pendingEntry);
   const waiting = {

@@ -36,7 +36,8 @@ import { isRefusal, type LinkLane } from '../links/link-order.ts';
 import { CLUSTERDOWN, TRYAGAIN } from '../../replication/history.ts';
 import type { Once, Sender } from '../../log/dedup-table.ts';
 import type { TicketReply, Published } from '../../replication/outbox.ts';
-import { hasLapsed, isFenced } from '../../replication/replica.ts';
+import { committedLockOf } from '../../replication/locks.ts';
+import { hasLapsed, isFenced, isOpen, type Replica } from '../../replication/replica.ts';
 import { ReplyParts } from '../reads/reply-parts.ts';
 import type { Waiter } from '../../owner-state/waiters.ts';
 import {
@@ -91,6 +92,8 @@ interface Taking {
   readonly waiter?: Waiter;
   readonly finish?: Finish;
 }
+
+const isSealed = (replica: Replica): boolean => isOpen(replica) && committedLockOf(replica) !== undefined;
 
 /** Blocking counts as a write, even for a command that only reads. */
 const asWrite = (run: Run): Run => (run.kind === 'write' ? run : { kind: 'write', write: run.read });
@@ -239,7 +242,7 @@ export class DataCommands {
     return isWorthAsking(this.#state, partition, access, at) ? 'later' : refusal;
   }
 
-  /** Hands a write to the state machine, or refuses it. */
+  /** Hands a write, or a step of a round, to the state machine, or refuses it. */
   write(client: Client, write: ClientCommand, finish?: Finish): void {
     const { partition } = write;
     if (this.#isTurnedAway(client, write, finish)) return;
@@ -465,13 +468,13 @@ export class DataCommands {
 
   /**
    * Requests confirmation of all partitions with expired leases. The returned client becomes idle once all are
-   * confirmed.
+   * confirmed, and their seals are finished.
    */
   #askForAll(now: Instant): Client {
     const asker = new Client(nobody);
     const partitions = this.#state.view?.settings.partitions ?? 1;
     for (const replica of this.#state.replicas) {
-      if (replica === undefined || !hasLapsed(replica, now)) continue;
+      if (replica === undefined || !(hasLapsed(replica, now) || isSealed(replica))) continue;
       const { partition } = replica;
       const { first: slot } = slotsOf(partition, partitions);
       const run = { kind: 'look', look: () => undefined } as const;

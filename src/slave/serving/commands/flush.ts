@@ -16,7 +16,6 @@ import {
 } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { slotsOf } from '../../../common/slot.ts';
-import { addAll } from '../../../common/util/add-to.ts';
 import { databaseFrom } from '../../../redis/keyspace/database.ts';
 import { checksum } from '../../../common/util/checksum.ts';
 import {
@@ -30,11 +29,12 @@ import { partitionIn } from '../../../redis/resp/parse/partition-args.ts';
 import { DATABASE_MAP_KEY, FLUSH_KEY } from '../../../redis/keyspace/database-map.ts';
 import type { Effect, Entry, WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
-import type { Changed, Committed } from '../../../redis/keyspace/entry.ts';
+import type { AllKeys, Changed, Committed } from '../../../redis/keyspace/entry.ts';
 import type { Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
 import { latestOf } from '../requests/read-view.ts';
 import type { ClientCommand } from '../../request.ts';
+import { keptOf } from '../../../redis/rounds/records.ts';
 import { catalogOf, flushCatalog, outlastsFlush } from '../../../redis/search/catalog.ts';
 
 /** `args`: what follows FLUSH. */
@@ -117,28 +117,37 @@ function flush(
   }
   const map = writeSet.find(DATABASE_MAP_KEY);
   // A ring's catalog is dropped by a request of its own, when all partitions are empty.
-  const isOfRing = view.settings.partitions > 1;
-  const kept = catalogOf({ committed, changed }).filter(([key]) => isOfRing || outlastsFlush(key, database));
-  if (map !== undefined) kept.unshift([DATABASE_MAP_KEY, map]);
-  addAll(kept, transactionRecordsOf(replica, committed, changed));
-  flushAllBut(
-    writeSet,
-    kept.map(([key, entry]) => ({ ...entry, kind: 'put', key })),
-  );
+  const keys = { committed, changed };
+  const kept =
+    view.settings.partitions > 1
+      ? keptInRing(replica, keys)
+      : catalogOf(keys)
+          .filter(([key]) => outlastsFlush(key, database))
+          .map(putOf);
+  flushAllBut(writeSet, map === undefined ? kept : [putOf([DATABASE_MAP_KEY, map]), ...kept]);
   return true;
 }
 
-/** Other partitions depend on this one's decisions and bars, so a flush keeps them (Y2). */
+const putOf = ([key, entry]: readonly [Key, Entry]): Effect => ({ ...entry, kind: 'put', key });
+
+/** The records that the new table of a ring's partition takes over. */
+export const keptInRing = (
+  replica: Replica,
+  keys: Pick<AllKeys, 'committed' | 'changed'>,
+): readonly Effect[] =>
+  [...catalogOf(keys), ...transactionRecordsOf(replica, keys.committed, keys.changed)].map(putOf);
+
+/** Other partitions depend on the ledger, and gateways on their answers, so a flush keeps them (Y6). */
 function transactionRecordsOf(
   { table }: Replica,
   committed: Committed,
   changed: Changed,
 ): (readonly [Key, Entry])[] {
-  const stored = table.transactions === undefined ? [] : [...committed.entriesIn(TRANSACTIONS, 0)];
+  const stored = table.rounds === undefined ? [] : [...committed.entriesIn(TRANSACTIONS, 0)];
   const records = stored.filter(([key]) => !changed.has(key));
   for (const [key, entry] of changed)
     if (entry !== undefined && isOfTransaction(key)) records.push([key, entry]);
-  return records;
+  return records.map(([key, entry]) => [key, { ...entry, value: keptOf(key, entry.value) }]);
 }
 
 /** Deletes everything in the partition except the records in `kept`. The command must do nothing else. */

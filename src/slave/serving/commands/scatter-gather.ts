@@ -117,7 +117,6 @@ function lookAgain(looking: Looking, arrived: readonly Question[]): void {
 
 /** Answers a subrequest that reads. Partitions owned by other slaves count as empty. */
 function replyOf(state: State, question: Question, now: Instant, since: Instant): Reply {
-  invariant(question.kind !== 'series', 'a slave does not answer a label query for some partitions');
   const replica = state.replicas[question.partition];
   if (isWriting(question) || isElsewhere(state, question.partition))
     return question.kind === 'databases' ? [] : [undefined, 0, []];

@@ -9,32 +9,25 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import { key, type Partition } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { partitionOf, slotsOf } from '../../../common/slot.ts';
+import type { PartitionRead } from '../../../redis/frontend/session/local-slave.ts';
 import type { State } from '../../state.ts';
 import { cursorPageOf, pageAtCursor } from '../reads/cursors.ts';
-import type { Look, KeyLocation } from '../../request.ts';
+import type { ClientCommand, Look } from '../../request.ts';
 import { badPlace, databasesIn, type KeysPage, keysPageOf, type Page, pageOf } from '../reads/scan.ts';
 
-export interface PartitionsRequest {
-  readonly name: keyof typeof questions;
-  /** The arguments after the subcommand's name. */
-  readonly args: readonly Buffer[];
-  readonly database: number;
-}
-
-/** Parses a subcommand into its partition and the function that reads it. */
-export function lookOf(
-  state: State,
-  asked: PartitionsRequest,
-): (KeyLocation & { readonly look: Look }) | Failure {
+/** Parses a subcommand into the command that reads its partition. */
+export function lookOf(state: State, asked: PartitionRead): ClientCommand | Failure {
+  const { args } = asked;
   const partitions = state.view?.settings.partitions;
-  const partition = partitionIn(asked.args[0], partitions);
+  const partition = partitionIn(args[0], partitions);
   if (partition instanceof Failure) return partition;
   const look = questions[asked.name](state, partition, asked);
   if (look instanceof Failure) return look;
-  return { partition, slot: slotsOf(partition, partitions ?? 1).first, look };
+  const slot = slotsOf(partition, partitions ?? 1).first;
+  return { args, keys: [], run: { kind: 'look', look }, grows: false, partition, slot };
 }
 
-type Question = (state: State, partition: Partition, asked: PartitionsRequest) => Look | Failure;
+type Question = (state: State, partition: Partition, asked: PartitionRead) => Look | Failure;
 
 /** `PIAZZA DATABASES partition` */
 const databases: Question = (state, partition) => () => databasesIn(state, partition);
@@ -58,7 +51,7 @@ const cursorPart: Question = (state, partition, asked) => {
 export function cursorPageIn(
   state: State,
   partition: Partition,
-  { args, database }: Omit<PartitionsRequest, 'name'>,
+  { args, database }: Omit<PartitionRead, 'name'>,
 ): KeysPage | Failure {
   if (args.length !== 4 && args.length !== 6) return wrongArity('piazza|cursorpart');
   const [, cursorText = EMPTY, countText, match = EMPTY, ...more] = args;
@@ -74,7 +67,7 @@ export function cursorPageIn(
 /** `PIAZZA SCANPART partition after count` */
 export function pageIn(
   partition: Partition,
-  { args, database }: Omit<PartitionsRequest, 'name'>,
+  { args, database }: Omit<PartitionRead, 'name'>,
 ): Page | Failure {
   if (args.length !== 3) return wrongArity('piazza|scanpart');
   const count = countOf(args[2]);
@@ -86,7 +79,7 @@ export function pageIn(
 export function keysPageIn(
   state: State,
   partition: Partition,
-  { args, database }: Omit<PartitionsRequest, 'name'>,
+  { args, database }: Omit<PartitionRead, 'name'>,
 ): KeysPage | Failure {
   if (args.length < 4 || args.length > 7) return wrongArity('piazza|keyspart');
   const [, slotArg, countText, match = EMPTY, ...more] = args;

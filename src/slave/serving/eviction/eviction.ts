@@ -13,7 +13,7 @@
  * back. Low disk space causes no eviction.
  *
  * Invariant: a write that needs space begins only while usage is within the share plus
- * `MaxmemoryShare.backlogSizeBytes`.
+ * `MaxmemoryShare.backlogSizeBytes`. The exception is the seal of a round that holds keys: it has made room before that.
  */
 import { invariant } from '../../../common/invariant.ts';
 import { noteProgress } from '../../../common/progress.ts';
@@ -26,7 +26,6 @@ import { isHeldBack } from '../../migration/sender.ts';
 import { unlessBroken } from '../../replication/table-damage.ts';
 import { isFull } from '../../replication/history.ts';
 import { isAuthority, isOpen, type Replica } from '../../replication/replica.ts';
-import { isPaused } from '../backup/pause.ts';
 import { WriteBatch } from '../writes/write-batch.ts';
 import type { State } from '../../state.ts';
 import { usesOf } from './owners-uses.ts';
@@ -138,12 +137,16 @@ export class Eviction {
    * cannot continue at once, this step evicts nothing more.
    */
   #removeDiscarded(tallies: ReadonlySet<SizeTally>): boolean {
-    // Databases are discarded only in a cluster with a single partition.
-    const [tally] = tallies;
-    if (tally === undefined || !mayHaveDiscarded(tally.replica)) return false;
+    const tally = this.#discardingAmong(tallies);
+    if (tally === undefined) return false;
     const goesOn = clearDiscarded(this.#state, this.#batch, tally.replica, DISCARDED_AT_ONCE);
     this.#budget.left = goesOn ? this.#budget.left - DELETION_COST * DISCARDED_AT_ONCE : 0;
     return true;
+  }
+
+  #discardingAmong(tallies: ReadonlySet<SizeTally>): SizeTally | undefined {
+    for (const tally of tallies) if (mayHaveDiscarded(tally.replica)) return tally;
+    return undefined;
   }
 
   #evict({ tally, key }: Victim): void {
@@ -172,7 +175,7 @@ export function evictSome(state: State): void {
   // Start tracking idle times now, even if no client sends anything.
   for (const replica of state.replicas) if (replica !== undefined) usesOf(state, replica, state.host.now);
   const share = currentShare(state);
-  if (share === undefined || isPaused(state) || state.areClientsPaused) return;
+  if (share === undefined || state.areClientsPaused) return;
   share.endWrite();
   const batch = new WriteBatch(state);
   unlessBroken(state.host, undefined, () => new Eviction(state, share, batch).freeDownTo(0));

@@ -22,7 +22,7 @@ import { partitionOf, slotOfKey, UNSHARDED } from '../../../common/slot.ts';
 import { FOREVER, type Instant, instant } from '../../../common/time.ts';
 import type { KeyUses } from '../../owner-state/key-uses.ts';
 import { usesOf } from '../eviction/owners-uses.ts';
-import { mayHaveLocks } from '../../replication/locks.ts';
+import { committedLockOf } from '../../replication/locks.ts';
 import { isAuthority, type Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
 import { REPLY_BYTES_MAX, NONE } from '../../tables/read-cache.ts';
@@ -231,7 +231,15 @@ export class PlainReads {
       this.#stored = stored;
       return this.#lookUp();
     }
-    const isCached = entry !== NONE && cache.isOf(entry, replica.table);
+    return this.#isLocked(replica, name) ? NONE : this.#found(entry, replica, name);
+  }
+
+  #isLocked(replica: Replica, name: Key | undefined): boolean {
+    return committedLockOf(replica)?.covers(keyIn(this.#stored, name ?? this.#name())) === true;
+  }
+
+  #found(entry: number, replica: Replica, name: Key | undefined): number {
+    const isCached = entry !== NONE && this.#state.host.cache.isOf(entry, replica.table);
     return isCached ? this.#checked(entry, replica) : this.#load(name ?? this.#name(), replica);
   }
 
@@ -281,7 +289,7 @@ export class PlainReads {
     this.#slot ??= slot;
     const replica = this.#state.replicas[partitionOf(slot, this.#sharding.partitions)];
     if (replica === undefined || slot !== this.#slot || !isAuthority(replica, this.#now)) return undefined;
-    if (replica.table.isDamaged || mayHaveLocks(replica)) return undefined;
+    if (replica.table.isDamaged) return undefined;
     this.#uses = usesOf(this.#state, replica, this.#now);
     if (replica.authorityUntil < this.#until) this.#until = replica.authorityUntil;
     return replica;

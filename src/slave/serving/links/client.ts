@@ -54,8 +54,13 @@ export class Client<Connection extends Answering = Answering> {
 
   /** The user that the client's scripts and transactions run as. */
   get user(): User | undefined {
-    const { names, connection } = this;
-    const asker = connection.user === SERVER && !this.isServer ? OWN_CLIENT : connection.user;
+    const { user } = this.connection;
+    return this.userAs(user === SERVER && !this.isServer ? OWN_CLIENT : user);
+  }
+
+  /** This user, with the command names and the right to flush of the client's server. */
+  userAs(asker: User | undefined): User | undefined {
+    const { names } = this;
     const user = names === undefined ? asker : { names, ...(asker ?? SERVER) };
     return this.mayFlush ? { mayFlush: true, ...(user ?? SERVER) } : user;
   }

@@ -1,6 +1,7 @@
 /** Lets the gateway in this process pass its clients' commands to the slave by direct calls, without a network link. */
 import type { KeyChange } from '../../../common/key-change.ts';
 import { partition } from '../../../common/ids.ts';
+import { Failure, type Reply } from '../../../common/reply.ts';
 import type { CommandStats } from '../../../redis/frontend/info/command-stats.ts';
 import type { Request } from '../../../redis/resp/request.ts';
 import type {
@@ -9,12 +10,14 @@ import type {
   LocalClient,
   LocalReads,
   LocalSlave,
+  PartitionRead,
 } from '../../../redis/frontend/session/local-slave.ts';
 import { isAuthority } from '../../replication/replica.ts';
 import { mayReadHere } from '../requests/authority.ts';
 import type { BlockingCommands } from '../blocking/blocking-commands.ts';
-import { Client } from './client.ts';
+import { Client, nobody } from './client.ts';
 import type { DataCommands, DataHost } from '../commands/data-commands.ts';
+import { lookOf } from '../commands/whole-partitions.ts';
 import { PlainReads } from '../fast-path/plain-reads.ts';
 import { PlainWrites } from '../fast-path/plain-writes.ts';
 import type { ColdCommands } from '../prefetch/cold-commands.ts';
@@ -95,6 +98,22 @@ export class LocalClients implements LocalSlave {
         return isTaken;
       },
     };
+  }
+
+  look(read: PartitionRead, hear: (reply: Reply) => void): void {
+    const { host, data } = this.#parts;
+    const answer = (reply: Reply): void => hear(reply instanceof Failure ? undefined : reply);
+    host.atTurnEnd(() => {
+      // On a link, a read waits until its pages have come from the disk.
+      if (!this.serves(false) || host.state.host.tables.isCold) return hear(undefined);
+      const command = lookOf(host.state, read);
+      if (command instanceof Failure) return hear(undefined);
+      this.commandCount += 1;
+      data.ask(
+        new Client({ ...nobody, reply: answer, defer: () => ({ ...nobody.defer(), answer }) }),
+        command,
+      );
+    });
   }
 
   readsFor(stats: CommandStats): LocalReads {

@@ -50,7 +50,7 @@ export function batchWrite(state: State, args: readonly Buffer[]): ClientCommand
   const batch = batchIn(args, partitions);
   if (batch instanceof Failure) return batch;
   const { partition, pieces } = batch;
-  // A move waits for earlier writes by reading the applied offset, and a lock may hold such a write (Y9).
+  // A move waits for earlier writes by reading the applied offset, and a seal may hold such a write (Y5).
   const awaitsLocks = batch.from === batch.to;
   return {
     partition,

@@ -4,7 +4,7 @@
  * The caller must check that this slave may serve the partition, both before and after the read (P4).
  */
 import { Interruption } from '../../../redis/frontend/scripting/long-scripts.ts';
-import { spansPartitions } from '../../../redis/keyspace/locks/steps.ts';
+import { spansPartitions } from '../../../redis/rounds/batches.ts';
 import { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { DATABASE_MAP_KEY } from '../../../redis/keyspace/database-map.ts';
 import { timeOf } from '../../../redis/keyspace/time.ts';
@@ -44,7 +44,10 @@ export function readCommitted(state: State, reading: ReadCommand, at: Timed): Re
  */
 function awaitsWrites({ role, prepared, table }: Replica, { run, keys }: ReadCommand): boolean {
   if (run.kind !== 'read' || run.awaitsWrites !== true || role.kind !== 'owner') return false;
-  return isWritten(prepared, table, keys) || keys.some((key) => mayBeLocked({ prepared, table }, key));
+  return (
+    isWritten(prepared, table, keys) ||
+    keys.some((key) => mayBeLocked({ prepared, table }, databaseMapOf(table).storedKey(key)))
+  );
 }
 
 function isWritten(
@@ -146,7 +149,8 @@ export const readingOf = ({
   trace,
   isFromGateway,
 }: ClientCommand): ReadCommand => {
-  invariant(run.kind !== 'write', 'only reads are asked');
-  const asked: Run = run.kind === 'read' ? run : { kind: 'read', read: (_, data) => run.look(data) };
+  invariant(run.kind === 'read' || run.kind === 'look', 'only reads are asked');
+  const asked: Run =
+    run.kind === 'read' ? run : { kind: 'read', read: (_, data) => run.look(data), awaitsLocks: true };
   return { partition, slot, keys, args, database, user, isNoTouch, mark, trace, isFromGateway, run: asked };
 };

@@ -26,14 +26,11 @@ import {
 import { fault } from '../../../common/fault.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure, type Reply, Simple } from '../../../common/reply.ts';
-import {
-  bytesOfRecords,
-  keyAbove,
-  type RangeLimit,
-  type StoredRecord,
-} from '../../../common/store/ordered-store.ts';
+import { keyAbove, type RangeLimit, type StoredRecord } from '../../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../../common/store/sealed.ts';
 import type { Instant } from '../../../common/time.ts';
+import { labelIndexOf } from './labelled-series.ts';
+import { selectedCounts } from './mapped-counts.ts';
 import { isOwnerNow } from '../requests/authority.ts';
 import { unlessBroken } from '../../replication/table-damage.ts';
 import { CLUSTERDOWN } from '../../replication/history.ts';
@@ -52,6 +49,7 @@ import {
 } from '../../log/store-layout.ts';
 import { decodeRecord, keyOfRecord, type StoredValue } from '../../tables/record.ts';
 import { checkComplete, countKeys, databaseMapOf, isSlowToCount, lookup } from '../../tables/tables.ts';
+import { bytesReadFor } from '../../tables/pinned-memtables.ts';
 import { snapshotPart } from '../../tables/snapshot-part.ts';
 import { VALUE_BYTES_MAX, withSpare } from '../../../common/limits.ts';
 import { shiftedRecord, typeOf } from '../../../redis/datatypes/collection.ts';
@@ -217,11 +215,13 @@ function candidatesOf(
 export function committedOf(state: State, replica: Replica): Committed {
   const { tables } = state.host;
   const { table } = replica;
-  return {
+  const committed: Committed = {
     databases: () => countStored(state, [replica]).map(([database]) => database),
     countIn: (database) => keysOfDatabase(countStored(state, [replica]), database),
     has: (name) => lookup(tables, table, name) !== undefined,
     cursorTable: state.cursorTable,
+    notesWith: (database, wanted) =>
+      labelIndexOf(table, committed, state.view?.settings.partitions ?? 1)?.notesWith(database, wanted),
     placeOf: (database, position) =>
       (before(table.id, database, position) ?? databaseSpan(table.id, database).from).toString('latin1'),
     *entriesIn(database, first, after) {
@@ -244,6 +244,7 @@ export function committedOf(state: State, replica: Replica): Committed {
       } while (from !== undefined);
     },
   };
+  return committed;
 }
 
 /** The batch size grows, since a SCAN in a script or transaction may want few keys, or all. */
@@ -300,7 +301,7 @@ export function storedPageOf(part: StoredPart, place: StoredPlace): Reply {
   if (limit === undefined) return WAIT;
   beginCheck(part, from);
   const found = store.range(from, to, limit);
-  const isLarge = bytesOfRecords(found) > PAGE_BYTES;
+  const isLarge = bytesReadFor(found) > PAGE_BYTES;
   // The last record may itself be large, so it is left for the next page.
   const records = isLarge && found.length > 1 ? found.slice(0, -1) : found;
   const isWhole = !isLarge && found.length < limit.records;
@@ -450,8 +451,10 @@ const mayBeOurs = (replica: Replica | undefined): boolean =>
  * expiring keys are as of the last checkpoint.
  */
 export function keysOfReplicas(state: State, replicas: readonly Replica[]): Keyspace {
-  if (isSlowToCount(state.host.tables, replicas)) return storedCountsOf(replicas);
-  return unlessBroken(state.host, undefined, () => countIn(state, replicas)) ?? storedCountsOf(replicas);
+  const exact = isSlowToCount(state.host.tables, replicas)
+    ? undefined
+    : unlessBroken(state.host, undefined, () => countIn(state, replicas));
+  return exact ?? selectedCounts(replicas, storedCountsOf);
 }
 
 /** The replicas' key counts as of their last checkpoints. */
@@ -463,7 +466,7 @@ function storedCountsOf(replicas: readonly Replica[]): Keyspace {
     all.keys += table.count;
     all.expiring += table.expiring;
   }
-  return selectedCounts(replicas, elsewhere.in(all));
+  return elsewhere.in(all);
 }
 
 /** The databases in which a partition has keys, including expired keys. Each item is `[database, key count]`. */
@@ -473,11 +476,7 @@ export function databasesIn(state: State, partition: Partition): Reply {
 }
 
 export const countIn = (state: State, replicas: readonly (Replica | undefined)[]): Keyspace =>
-  selectedCounts(replicas, countStored(state, replicas));
-
-/** Maps counts from stored to client-visible database numbers. Only single-partition clusters swap databases. */
-export const selectedCounts = ([only]: readonly (Replica | undefined)[], stored: Keyspace): Keyspace =>
-  only?.table.databaseMap?.selectedCounts(stored) ?? stored;
+  selectedCounts(replicas, (some) => countStored(state, some));
 
 function countStored({ host }: State, replicas: readonly (Replica | undefined)[]): Keyspace {
   const elsewhere = new DatabaseCounts();

@@ -41,7 +41,7 @@ type Command = Pick<ClientCommand, 'args'>;
  * @throws Interruption, and then the write set must be dropped.
  */
 export function evaluate(state: State, writeSet: WriteSet, run: Run, command: Command & KeyLocation): Reply {
-  const { scripts, onBug } = state.config;
+  const { scripts } = state.config;
   const known = run.kind === 'write' ? run.fingerprint : undefined;
   const refusal = enter(state, known ?? fingerprintOf(command.args, scripts.scriptCache));
   if (refusal !== undefined) return refusal;
@@ -56,18 +56,29 @@ export function evaluate(state: State, writeSet: WriteSet, run: Run, command: Co
       scripts.long.pause(error, state.replicas[command.partition]?.role.kind === 'owner');
       throw error;
     }
-    // Storage errors are rethrown: a `StoreFailure` ends the slave (I3), and on damaged data (`BrokenStore`) the caller
-    // refuses the command (K3).
-    if (onBug === undefined || error instanceof StoreFailure || error instanceof BrokenStore) throw error;
-    onBug(textOf((command.args[0] ?? EMPTY).subarray(0, NAME_BYTES_MAX)), error);
+    const failure = failureAfterBug(state, command.args, error);
     writeSet.undo();
     writeSet.replyPart = undefined;
-    return bug;
+    return failure;
   } finally {
     leave(state);
     scripts.long.leave();
     scripts.cooldown.end(began);
   }
+}
+
+/**
+ * Logs an internal error, and returns the reply to the command that has thrown it (B3). Storage errors are rethrown: a
+ * `StoreFailure` ends the slave (I3), and on damaged data (`BrokenStore`) the caller refuses the command (K3).
+ */
+export function failureAfterBug(
+  { config: { onBug } }: State,
+  [name = EMPTY]: readonly Buffer[],
+  error: unknown,
+): Failure {
+  if (onBug === undefined || error instanceof StoreFailure || error instanceof BrokenStore) throw error;
+  onBug(textOf(name.subarray(0, NAME_BYTES_MAX)), error);
+  return bug;
 }
 
 /**
@@ -98,7 +109,7 @@ export function beginGuarded(
 }
 
 /** Registers the command as running, or returns the error for one that is in quarantine. */
-function enter({ quarantine }: State, fingerprint: number): Failure | undefined {
+export function enter({ quarantine }: State, fingerprint: number): Failure | undefined {
   if (quarantine.isActive) {
     const termMs = quarantine.termMsOf(fingerprint);
     if (termMs !== undefined) return refusalFor(termMs);
@@ -108,7 +119,7 @@ function enter({ quarantine }: State, fingerprint: number): Failure | undefined 
   return undefined;
 }
 
-function leave({ quarantine }: State): void {
+export function leave({ quarantine }: State): void {
   noteCommand(0);
   if (quarantine.isActive) quarantine.endCommand();
 }

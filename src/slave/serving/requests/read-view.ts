@@ -9,7 +9,7 @@ import { DATABASE_MAP_KEY, DatabaseMap } from '../../../redis/keyspace/database-
 import { databasesOf } from '../../../redis/keyspace/database.ts';
 import type { EncodingLimits } from '../../../redis/keyspace/encoding-limits.ts';
 import type { Changed, Committed } from '../../../redis/keyspace/entry.ts';
-import { spansPartitions } from '../../../redis/keyspace/locks/steps.ts';
+import { spansPartitions } from '../../../redis/rounds/batches.ts';
 import type { TypeOfRecord } from '../../../redis/keyspace/stored-type.ts';
 import type { ReadView, Scripts, WriteSet } from '../../../redis/keyspace/write-set.ts';
 import type { Time } from '../../../redis/keyspace/time.ts';
@@ -22,7 +22,7 @@ import type { Failure, Reply } from '../../../common/reply.ts';
 import { UNSHARDED, partitionOfKey } from '../../../common/slot.ts';
 import type { Stamp } from '../../../common/time.ts';
 import { typeOfRecord } from '../../../redis/datatypes/table.ts';
-import { anyLock, lockAmong, lockOn, mayHaveLocks } from '../../replication/locks.ts';
+import { anyLock, committedLockOf, lockAmong, lockOn, mayHaveLocks } from '../../replication/locks.ts';
 import { unlessBroken } from '../../replication/table-damage.ts';
 import type { Replica } from '../../replication/replica.ts';
 import { watchedKeysOf } from '../../replication/role.ts';
@@ -33,9 +33,12 @@ import { checkComplete, databaseMapOf, emptyTable, lookup } from '../../tables/t
 import { LayoutCache } from '../../../redis/keyspace/layouts.ts';
 import { isReplaceable } from './damage-replies.ts';
 import { committedOf, storedAt } from '../reads/scan.ts';
+import { SETTINGS_KEY } from '../../../redis/search/catalog.ts';
 import { runSearchCommand } from '../../../redis/search/commands/commands.ts';
 import { SlaveSearchHost } from '../search/search-host.ts';
-import type { Lock } from '../../log/lock-table.ts';
+import { vectorHintsOf } from '../search/vector-hints.ts';
+import { type HintedSet, NO_HINTS, type VectorHints } from '../../../redis/keyspace/vector-hints.ts';
+import type { Lock } from '../../log/seal.ts';
 import type { Run } from '../../../redis/datatypes/row.ts';
 
 /** A part of a partition's data as it was at one moment. */
@@ -55,9 +58,10 @@ export class PartitionReadView implements ReadView {
   #ahead: PageReadAhead | undefined;
   /** Whether a script or a SORT pattern has accessed keys that its command did not declare. */
   hasStrayed = false;
-  /** Whether the current command has asked for a key of another partition, and its gateway can provide that (Y15). */
+  /** Whether the current command has asked for a key of another partition, and its gateway can provide that (Y1). */
   hasSpanned = false;
   #maySpan = false;
+  #meetsLocks = true;
   /** The first lock on a key that the current command has looked up. */
   #metLock: Lock | undefined = undefined;
   /** The error for a write that needs more space, if any. A script gets it only when it calls such a write command. */
@@ -135,6 +139,13 @@ export class PartitionReadView implements ReadView {
     );
   }
 
+  hintsOf(set: HintedSet, writeSet: WriteSet): VectorHints | undefined {
+    // A dry run is repeated for each cold page, and would search the index each time.
+    if (this.dryRun !== undefined) return NO_HINTS;
+    const prepared = this.#isCommitted ? [] : this.#replica.prepared;
+    return vectorHintsOf(this.#state, this.#replica, set, { writeSet, prepared });
+  }
+
   timer(): () => boolean {
     return this.#state.config.scripts.timer(this.#timeLimitMs);
   }
@@ -145,16 +156,18 @@ export class PartitionReadView implements ReadView {
   }
 
   /** Call this before each client's command. */
-  begin(maySpan: boolean): void {
+  begin(maySpan: boolean, meetsLocks = true): void {
+    this.#meetsLocks = meetsLocks;
     this.#metLock = undefined;
     this.hasSpanned = false;
     this.#maySpan = maySpan;
   }
 
-  /** The lock on a key that the command has read or written, if any. Its result must then be dropped (Y2). */
+  /** The lock on a key that the command has read or written, if any. Its result must then be dropped (Y3). */
   lockMetBy(writeSet: WriteSet, run: Run): Lock | undefined {
     if (run.step !== undefined || !mayHaveLocks(this.#replica)) return undefined;
-    if (run.kind === 'write' && run.awaitsLocks === true) return anyLock(this.#replica);
+    if (run.awaitsLocks === true)
+      return this.#isCommitted ? committedLockOf(this.#replica) : anyLock(this.#replica);
     return (
       this.#metLock ??
       lockAmong(
@@ -165,12 +178,14 @@ export class PartitionReadView implements ReadView {
   }
 
   #lockOn(key: Key): Lock | undefined {
-    return this.#isCommitted ? this.#replica.table.transactions?.lockOn(key) : lockOn(this.#replica, key);
+    if (!this.#isCommitted) return lockOn(this.#replica, key);
+    const lock = committedLockOf(this.#replica);
+    return lock?.covers(key) === true ? lock : undefined;
   }
 
   find(key: Key): StoredValue | undefined {
     const { prepared, table } = this.#replica;
-    if (mayHaveLocks(this.#replica)) this.#metLock ??= this.#lockOn(key);
+    if (this.#meetsLocks && mayHaveLocks(this.#replica)) this.#metLock ??= this.#lockOn(key);
     const latest = this.#isCommitted ? undefined : prepared.get(key);
     if (latest !== undefined) return latest.stored;
     if (table.isDamaged) return this.#findInDamaged(key);
@@ -252,7 +267,13 @@ export class PartitionReadView implements ReadView {
     return this.holdsAll ? this.partitionBelow(changed) : undefined;
   }
 
+  needAllKeys(): void {
+    if (!this.holdsAll) this.#span();
+  }
+
   partitionBelow(changed: Changed): Committed {
+    // Only a lock on all keys covers the catalog, which the command may list.
+    if (this.#meetsLocks) this.#metLock ??= this.#lockOn(SETTINGS_KEY);
     return this.#isCommitted
       ? committedOf(this.#state, this.#replica)
       : latestOf(this.#state, this.#replica, changed);
@@ -272,13 +293,24 @@ export class PartitionReadView implements ReadView {
   holds(key: Key): boolean {
     const sharding = this.#state.view?.settings ?? UNSHARDED;
     if (sharding.partitions === 1 || partitionOfKey(key, sharding) === this.#replica.partition) return true;
+    this.#span();
+    return false;
+  }
+
+  /** Stops a command that needs other partitions, if its gateway can have the conductor run it. */
+  #span(): void {
     this.hasSpanned = this.#maySpan;
     if (this.hasSpanned) throw SPANS;
-    return false;
   }
 }
 
-export const NO_KEYS = { databases: () => [], countIn: () => 0, has: () => false, entriesIn: () => [] };
+export const NO_KEYS = {
+  databases: () => [],
+  countIn: () => 0,
+  has: () => false,
+  entriesIn: () => [],
+  notesWith: () => [],
+};
 
 /** Adds the uncommitted writes to `changed`, and returns the committed data that they apply to. */
 export function latestOf(state: State, replica: Replica, changed: Changed): Committed {

@@ -9,9 +9,8 @@
  * removes the key first, so that it can never reappear (W4).
  */
 import type { Message } from '../../../common/pubsub.ts';
-import { spansPartitions } from '../../../redis/keyspace/locks/steps.ts';
+import { spansPartitions } from '../../../redis/rounds/batches.ts';
 import { WriteSet } from '../../../redis/keyspace/write-set.ts';
-import type { Run } from '../../../redis/datatypes/row.ts';
 import { Interruption, unlessInterrupted } from '../../../redis/frontend/scripting/long-scripts.ts';
 import { refusalIn } from '../../../common/fault.ts';
 import { invariant } from '../../../common/invariant.ts';
@@ -22,7 +21,7 @@ import { countLookups, lookupsFor } from '../eviction/owners-uses.ts';
 import { weightOf } from '../../../redis/resp/writer.ts';
 import { isHeldBack, isOnlyThrottled } from '../../migration/sender.ts';
 import { isFull, TRYAGAIN } from '../../replication/history.ts';
-import { lockAmong } from '../../replication/locks.ts';
+import { lockAmong, loggedLockOf } from '../../replication/locks.ts';
 import type { PendingRead } from '../../replication/protocol.ts';
 import { type Host, isAuthority, type Replica, timeNow, type Waiting } from '../../replication/replica.ts';
 import { waitersOf } from '../../replication/role.ts';
@@ -50,14 +49,15 @@ import {
   serveReady,
   wakePostponed,
 } from '../blocking/serving.ts';
+import { claimMetBy, onArrival } from '../blocking/waking.ts';
 import { duringMove, evaluate } from './evaluation.ts';
 import { judge } from '../writes/known-writes.ts';
 import { isLong, announceParts, runInPart } from '../reads/long-replies.ts';
-import { awaitLock, queuesBehindLock, refuseBehind, resumeUnlocked } from './lock-waits.ts';
+import { awaitLock, queuesBehindLock, refuseBehind, resumeUnlocked, takeUnclaimed } from './lock-waits.ts';
 import { park, parkForCooldown, parksForCooldown, takeReleased } from './parked.ts';
-import { isPaused } from '../backup/pause.ts';
-import { isSettling, type Look, maySpan, type Request } from '../../request.ts';
-import { dedupTableOf, wokenBy, WriteBatch } from '../writes/write-batch.ts';
+import { type HoldingStep, isOfRound, isSettling, type Look, maySpan, type Request } from '../../request.ts';
+import type { Lock } from '../../log/seal.ts';
+import { dedupTableOf, type PendingEntry, wokenBy, WriteBatch } from '../writes/write-batch.ts';
 import { admit, NOREPLICAS, permissionFor } from './write-admission.ts';
 
 export function onRequests(state: State, requests: readonly Request[]): void {
@@ -70,6 +70,12 @@ export function onRequests(state: State, requests: readonly Request[]): void {
 /** Retries the parked (postponed) requests of the partitions that may now be able to serve them. */
 export function resumeParked(state: State): void {
   const requests = takeReleased(state);
+  if (requests.length > 0) onRequests(state, requests);
+}
+
+/** Retries the writes whose keys are no longer claimed by woken clients. */
+export function resumeUnclaimed(state: State): void {
+  const requests = takeUnclaimed(state);
   if (requests.length > 0) onRequests(state, requests);
 }
 
@@ -92,7 +98,7 @@ export function resumeBlocked(state: State): void {
 function mayServe(state: State, replica: Replica, at: Instant): boolean {
   const { host } = state;
   if (host.damage !== undefined || !isAuthority(replica, host.now)) return false;
-  if (isPaused(state) || isHeldBack(replica) || isFull(replica, host)) return false;
+  if (isHeldBack(replica) || isFull(replica, host)) return false;
   return permissionFor(replica, { at, grows: false }, host) === 'granted';
 }
 
@@ -121,20 +127,18 @@ function take(state: State, batch: WriteBatch, replica: Replica, request: Reques
   const { host } = state;
   const { at } = request;
   if (!isOwnerNow(replica, host.now, at)) return takeUnsure(state, replica, request);
-  if (mustWait(state, replica, request) && !mayOvertake(state, replica, request))
-    park(state, replica, request);
+  if (mustWait(state, replica, request) && !mayOvertake(replica, request)) park(state, replica, request);
   else if (batch.isFull) {
     park(state, replica, request);
     host.out.afterDurable((later) => later.released.add(replica));
   } else {
     takeAsOwner(state, batch, replica, request);
-    if (request.run.kind === 'write' && request.run.step !== undefined)
-      resumeAfterLock(state, batch, replica, at);
+    if (isOfRound(request)) resumeAfterLock(state, batch, replica, at);
     else if (state.ready.size > 0) serveIfHeard(state, batch, replica, at);
   }
 }
 
-/** Commands that have waited for a lock run before the next transaction can take it (Y14). */
+/** Commands that have waited for a lock run before the next round can take it (Y5). */
 function resumeAfterLock(state: State, batch: WriteBatch, replica: Replica, at: Instant): void {
   wakePostponed(state, replica);
   serveIfHeard(state, batch, replica, at);
@@ -145,7 +149,8 @@ function resumeAfterLock(state: State, batch: WriteBatch, replica: Replica, at: 
 function takeUnsure(state: State, replica: Replica, request: Request): void {
   const { host } = state;
   const { partition, at, run, isAtFollower: isReadOnly } = request;
-  const access = { isRead: run.kind !== 'write' && !isBehindWaiting(replica, request), isReadOnly };
+  const isRead = (run.kind === 'read' || run.kind === 'look') && !isBehindWaiting(replica, request);
+  const access = { isRead, isReadOnly };
   if (isReadOnly && mayReadHere(state, partition, host.now, at)) {
     answerAtFollower(state, replica, request);
   } else if (access.isRead && isConfirmedOwner(replica, at)) {
@@ -166,29 +171,52 @@ const isBehindParked = ({ parked }: State, replica: Replica, { isBehind, from }:
   isBehind && parked.get(replica)?.some(({ request }) => request.from === from) === true;
 
 /**
- * Whether requests must be parked: while a new replica catches up, a leadership transfer begins, a backup pauses
- * writes, or too much of the log is unacknowledged.
+ * Whether requests must be parked: while a new replica catches up, a leadership transfer begins, or too much of
+ * the log is unacknowledged.
  */
 function mustWait(state: State, replica: Replica, request: Request): boolean {
   const { parked, host } = state;
-  if (isPaused(state) || isHeldBack(replica) || (parked.has(replica) && !isSettling(request))) return true;
+  if (isHeldBack(replica) || (parked.has(replica) && !passesParked(state, replica, request))) return true;
   const isCongested = isFull(replica, host);
   if (replica.role.kind === 'owner') replica.role.isCongested = isCongested;
   return isCongested;
 }
 
+/** A step passes the writes that wait for room, since its round may hold all keys that could be evicted (Y3). */
+const passesParked = ({ parked, evicting }: State, replica: Replica, request: Request): boolean =>
+  isSettling(request) ||
+  (isOfRound(request) &&
+    evicting.has(replica) &&
+    parked.get(replica)?.some((one) => isOfRound(one.request)) !== true);
+
 /** Whether a read may pass other connections' writes, which are throttled so that a new replica can catch up (G8). */
-const mayOvertake = (state: State, replica: Replica, { run, isBehind }: Request): boolean =>
-  run.kind === 'read' && !isBehind && isOnlyThrottled(replica) && !isPaused(state);
+const mayOvertake = (replica: Replica, { run, isBehind }: Request): boolean =>
+  run.kind === 'read' && !isBehind && isOnlyThrottled(replica);
 
 function takeAsOwner(state: State, batch: WriteBatch, replica: Replica, request: Request): void {
   const { run } = request;
   if (run.kind === 'read') return takeRead(state, batch, replica, request);
-  if (run.kind === 'look') {
-    const look: Look = (time) => unlessDamaged(state, replica, () => run.look(time));
-    return answerWhenCommitted(state, replica, evaluateLook(batch, replica, request, look));
-  }
-  evaluateWrite(state, batch, replica, request);
+  if (run.kind === 'write') return evaluateWrite(state, batch, replica, request);
+  const lock = run.kind === 'look' ? loggedLockOf(replica) : undefined;
+  const refusal =
+    run.kind === 'step'
+      ? unlessDamaged(state, replica, () => evaluateStep(batch, replica, run))
+      : lock && awaitLock(state, replica, request, lock);
+  if (refusal !== undefined) return state.host.out.answer(request.ticket, refusal);
+  if (lock !== undefined) return;
+  const look: Look = (time) => unlessDamaged(state, replica, () => run.look(time));
+  answerWhenCommitted(state, replica, evaluateLook(batch, replica, request, look));
+}
+
+function evaluateStep(batch: WriteBatch, replica: Replica, step: HoldingStep): undefined {
+  // The round's seal cannot wait for room once keys are held.
+  if (replica.prepared.hold === undefined) batch.eviction?.makeRoom(replica);
+  const pendingEntry = batch.pendingEntry(replica);
+  const writeSet = new WriteSet(pendingEntry.readView);
+  pendingEntry.readView.begin(false, false);
+  step.read(writeSet);
+  batch.add(pendingEntry, writeSet, []);
+  step.hold();
 }
 
 function takeRead(state: State, batch: WriteBatch, replica: Replica, request: Request): void {
@@ -256,6 +284,16 @@ function attempt(
   }
 }
 
+/** The commands of a round have lookups of their own. */
+const lookupsOfWrite = (state: State, replica: Replica, request: Request): WriteSet['lookups'] =>
+  request.run.kind === 'write' && request.run.step !== undefined
+    ? undefined
+    : lookupsFor(state, replica, state.host.now, request);
+
+function countLookupsOf(state: State, { lookups }: WriteSet): void {
+  if (lookups !== undefined) countLookups(state, lookups);
+}
+
 /** Runs a new write. Returns an error if it is refused, or `later` if it must wait; in both cases it has no effect. */
 function evaluateNew(
   state: State,
@@ -269,14 +307,14 @@ function evaluateNew(
   const pendingEntry = batch.pendingEntry(replica);
   const { now } = pendingEntry.readView;
   const writeSet = batch.writeSetFor(pendingEntry, request);
-  writeSet.lookups = lookupsFor(state, replica, state.host.now, request);
-  pendingEntry.readView.begin(maySpan(request, run));
-  const found = replyOf(state, writeSet, run, request);
+  writeSet.lookups = lookupsOfWrite(state, replica, request);
+  pendingEntry.readView.begin(maySpan(request, run), run.step === undefined);
+  const found = replyOf(state, replica, writeSet, request);
   if (pendingEntry.readView.hasSpanned) return spansPartitions;
-  const lock = pendingEntry.readView.lockMetBy(writeSet, run);
+  const lock = lockMetBy(state, pendingEntry, request, writeSet);
   if (lock !== undefined) return awaitLock(state, replica, request, lock);
   if (awaitsProbe(state, replica, request, writeSet)) return 'later';
-  countLookups(state, writeSet.lookups);
+  countLookupsOf(state, writeSet);
   const isKept = batch.kept.admit(dedupTable, request, found, writeSet.effects);
   if (typeof isKept !== 'boolean') return isKept;
   const blocked = blockedBy(found, waiter, writeSet);
@@ -300,9 +338,25 @@ function evaluateNew(
 const awaitsProbe = (state: State, replica: Replica, request: Request, writeSet: WriteSet): boolean =>
   wokenBy(replica, writeSet, request.args).length > 0 && !areGatewaysHeard(state, replica, request.at);
 
-function replyOf(state: State, writeSet: WriteSet, run: Run, request: Request): Reply {
-  if (hasLeft(request.waiter)) return NO_LIST;
-  const reply = evaluate(state, writeSet, run, request);
+/** A part only looks at its keys. If a round has them, its finish makes them ready (Y10). */
+function lockMetBy(
+  state: State,
+  { replica, readView }: PendingEntry,
+  request: Request,
+  writeSet: WriteSet,
+): Lock | undefined {
+  const { run, waiter } = request;
+  if (run.kind !== 'write' || run.step !== undefined) return undefined;
+  if (waiter?.isPart === true && writeSet.effects.length === 0) return undefined;
+  return readView.lockMetBy(writeSet, run) ?? claimMetBy(state, replica, request, writeSet);
+}
+
+function replyOf(state: State, replica: Replica, writeSet: WriteSet, request: Request): Reply {
+  const { run, waiter } = request;
+  invariant(run.kind === 'write', 'reads are evaluated elsewhere');
+  if (hasLeft(waiter)) return NO_LIST;
+  const found = evaluate(state, writeSet, run, request);
+  const reply = waiter?.isPart === true ? onArrival(state, replica, { waiter, writeSet, found }) : found;
   return run.step === undefined ? duringMove(state, writeSet, reply) : reply;
 }
 
@@ -352,7 +406,10 @@ function evaluateRead(
   const reading = readingOf(request);
   writeSet.lookups = lookupsFor(state, replica, state.host.now, request);
   // A WATCH must not begin before the lock's end, which would count as a write.
-  const named = reading.run.step === undefined ? lockAmong(replica, request.keys) : undefined;
+  const named = lockAmong(
+    replica,
+    request.keys.map((key) => writeSet.databaseMap.storedKey(key)),
+  );
   if (named !== undefined) return awaitLock(state, replica, request, named);
   readView.begin(maySpan(request, reading.run));
   const found = runInPart(state, writeSet, reading);

@@ -10,7 +10,7 @@ import type { Ballot } from '../../replication/role.ts';
 import type { State } from '../../state.ts';
 import { lacksGoodReplicas, refusalWithoutReplicas } from '../writes/replicas-to-write.ts';
 import type { WriteBatch } from '../writes/write-batch.ts';
-import { isSettling, type Request } from '../../request.ts';
+import { isOfRound, isSettling, type Request } from '../../request.ts';
 
 export const NOREPLICAS = fault('NOREPLICAS');
 const NOSPACE = fault('NOSPACE');
@@ -44,12 +44,16 @@ function admitByLimits(
     return refusalWithoutReplicas(request.args) ?? 'granted';
   }
   const room = batch.eviction?.makeRoom(replica);
-  if (room === 'later') return room;
+  if (room === 'later' && !holdsKeys(replica, request)) return room;
   if (room === 'full' && request.grows) return isKeyword(request.args[0] ?? EMPTY, 'exec') ? oomInExec : oom;
   const growth = room === 'full' ? oom : permissionFor(replica, { at: request.at, grows: true }, host);
   batch.pendingEntry(replica).readView.refusalToGrow = typeof growth === 'string' ? undefined : growth;
   return 'granted';
 }
+
+/** A round that waited for room would keep its held keys from the eviction that it waits for (Y3). */
+const holdsKeys = ({ prepared }: Replica, request: Request): boolean =>
+  isOfRound(request) && prepared.hold !== undefined;
 
 /** Whether the replicas allow a write now. `later` means that a two-phase vote is pending. */
 export function permissionFor(

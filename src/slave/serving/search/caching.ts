@@ -9,11 +9,18 @@ import { isAging, originOf, visitChanges } from '../../search/cache/log-origin.t
 import { indexesOf, isOfRing } from './indexing.ts';
 
 export function tendIndexCache(state: State): void {
-  const { config, host, replicas } = state;
+  const { indexCache } = state.config;
+  if (indexCache === undefined) return;
+  const cache = (state.indexCache ??= cacheOf(state, indexCache));
+  if (isOfRing(state)) tendInRing(state, cache);
+  else tendInOnePartition(state, cache);
+  if (state.host.isLowOnSpace) state.vectorSets?.dropGraphs();
+  else cache.tendGraphs();
+}
+
+function tendInOnePartition(state: State, cache: IndexCache): void {
+  const { host, replicas } = state;
   const [replica] = replicas;
-  if (config.indexCache === undefined) return;
-  const cache = (state.indexCache ??= cacheOf(state, config.indexCache));
-  if (isOfRing(state)) return tendInRing(state, cache);
   const isUsable = !host.isLowOnSpace && replica?.table.hasCatalog === true && !replica.table.isDamaged;
   if (!isUsable) return cache.tend(undefined);
   // A former member loads its indexes before it catches up, since its log may then move past their origin.
@@ -49,13 +56,15 @@ function tendInRing({ host, ringIndexes, isRegistered }: State, cache: IndexCach
 
 const CATALOG_WAIT_MS = 60_000;
 
-function cacheOf({ config, host }: State, cache: CacheConfig): IndexCache {
+function cacheOf(state: State, cache: CacheConfig): IndexCache {
+  const { config, host } = state;
   let files = 0;
   return new IndexCache({
     ...cache,
     store: config.self.store,
     limits: () => host.limits.search,
     clock: config.scripts.clock,
+    vectorSets: () => state.vectorSets,
     newName: (extension) => `${config.nonce}-${(files += 1)}.${extension}`,
     onBug(error) {
       if (config.onBug === undefined) throw error;

@@ -23,7 +23,7 @@ import { partsOf } from '../../../redis/search/spelling/dictionaries.ts';
 import { CLUSTERDOWN } from '../../replication/history.ts';
 import type { Replica } from '../../replication/replica.ts';
 import { badNumber, numberIn as numberArgOf } from '../commands/greeting.ts';
-import { keysWrittenSince } from '../cross-partition/read-steps.ts';
+import { keysWrittenSince } from '../rounds/written-keys.ts';
 import { committedOf } from '../reads/scan.ts';
 import { type ClientCommand, partitionWrite } from '../../request.ts';
 import type { State } from '../../state.ts';
@@ -87,7 +87,7 @@ const namesAt = (state: State, replica: Replica): readonly string[] =>
     isSchemaKey(name) ? [nameIn(name)] : [],
   );
 
-/** `PIAZZA FLUSHINDEXES` */
+/** Drops the indexes for a flush at the owner of partition 0. */
 export const catalogFlush = (state: State): ClientCommand =>
   partitionWrite(state, CATALOG_PARTITION, (_, writeSet) => {
     flushCatalog(writeSet, true);
@@ -113,7 +113,8 @@ export function documentsDeletion(
     const spared: Buffer[] = [];
     for (const name of names) {
       noteWork();
-      if (written?.has(key(name)) === false && isCommitted(state, replica, key(name), writeSet))
+      const stored = writeSet.keyOf(key(name));
+      if (written?.has(stored) === false && isCommitted(state, replica, stored, writeSet))
         writeSet.delete(key(name));
       else spared.push(Buffer.from(name));
     }

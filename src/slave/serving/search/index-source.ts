@@ -22,7 +22,7 @@ type IndexedData = Pick<ReadView, 'find' | 'databaseMap'> & Pick<IndexSource, 's
 /** `find` should bypass the read caches, so that indexing does not evict what clients read. */
 export function sourceOf(state: State, { find, databaseMap, scan, partitionOf }: IndexedData): IndexSource {
   const { host, config, quarantine } = state;
-  const { scripts, onBug, indexMemoryBytes = Infinity } = config;
+  const { scripts, indexMemoryBytes = Infinity } = config;
   return {
     committed: {
       ...nowhere(NO_TIME),
@@ -48,9 +48,11 @@ export function sourceOf(state: State, { find, databaseMap, scan, partitionOf }:
       state.isReportDue = true;
       config.onIndexLoadChange?.(name, isLoaded);
     },
-    onError(error) {
-      if (onBug === undefined || error instanceof StoreFailure || error instanceof BrokenStore) throw error;
-      onBug('indexing', error);
-    },
+    onError: (error) => reportIndexingError(state, error),
   };
+}
+
+export function reportIndexingError({ config: { onBug } }: State, error: unknown): void {
+  if (onBug === undefined || error instanceof StoreFailure || error instanceof BrokenStore) throw error;
+  onBug('indexing', error);
 }

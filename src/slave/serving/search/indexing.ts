@@ -63,7 +63,7 @@ export const ringIndexesOf = (state: State, sharding: Sharding): RingIndexes =>
     host: state.host,
     replicas: state.replicas,
     sourceOf: (data) => sourceOf(state, { databaseMap: UNSWAPPED, ...data }),
-    entriesOf: (replica) => committedOf(state, replica).entriesIn(0, 0),
+    entriesOf: (replica, stored) => committedOf(state, replica).entriesIn(stored, 0),
     hasQuarantined: (partition) =>
       state.quarantine.documents.size > 0 &&
       [...state.quarantine.documents].some((name) => partitionOfKey(name, sharding) === partition),

@@ -17,6 +17,7 @@ import { beginShare, resumeShare } from '../../../redis/search/commands/shares.t
 import {
   type Catalog,
   SEARCH_MESSAGE,
+  type SearchMessage,
   SHARE_STEP,
   type ShareRequest,
   type ShareStep,
@@ -25,12 +26,14 @@ import { SEARCH_SETTINGS_PRESET } from '../../../redis/search/settings.ts';
 import type { Replica } from '../../replication/replica.ts';
 import { unlessBroken } from '../../replication/table-damage.ts';
 import type { DataCommands, DataHost } from '../commands/data-commands.ts';
+import type { Conductor } from '../conductor/conductor.ts';
 import { Client, nobody } from '../links/client.ts';
 import { ownersTime, readHere } from '../reads/committed-reads.ts';
 import { isConfirmedOwner, isOwnerNow } from '../requests/authority.ts';
 import { refusalForDamage } from '../requests/damage-replies.ts';
 import type { ReadCommand } from '../../request.ts';
 import { replicasAmong, type State } from '../../state.ts';
+import { isTouchedByRounds } from './round-writes.ts';
 import { ringIndexesOf } from './indexing.ts';
 import { type Covering, ShareHost } from './share-host.ts';
 
@@ -51,8 +54,10 @@ export class ShareCommands {
   readonly #host: DataHost;
   readonly #state: State;
   readonly #data: DataCommands;
+  readonly #conductor: Conductor;
 
-  constructor(host: DataHost, data: DataCommands) {
+  constructor(host: DataHost, data: DataCommands, conductor: Conductor) {
+    this.#conductor = conductor;
     this.#host = host;
     this.#state = host.state;
     this.#data = data;
@@ -68,9 +73,43 @@ export class ShareCommands {
     const { settings: sharding } = view;
     if (message.kind === 'catalog') return connection.reply(this.#hear(message.catalog, sharding));
     if (message.kind === 'resume') return connection.reply(replyOf(this.#resume(message, sharding)));
+    if (message.kind === 'drop' || message.kind === 'unpause')
+      return connection.reply(this.#release(message));
     const ticket = connection.defer();
+    if (message.kind === 'check') return this.#check(message, ticket);
+    if (message.kind === 'pause')
+      return this.#conductor.askForPause({
+        answer: (isGranted) => ticket.answer(Number(isGranted)),
+        ...message,
+      });
     this.#data.tellUse(this.#host.now());
     this.#data.whenSure((since) => this.#begin({ request: message, args, sharding, since }, ticket));
+  }
+
+  #release(message: SearchMessage & { readonly kind: 'drop' | 'unpause' }): Reply {
+    if (message.kind === 'drop') this.#state.search?.jobs.take(message.job, undefined)?.close();
+    else this.#conductor.pauses.end(message.name);
+    return OK;
+  }
+
+  /** Only an owner knows of every seal, so the leases must hold while the logs are read (P4, P5). */
+  #check({ places, prefixes }: SearchMessage & { readonly kind: 'check' }, ticket: Ticket): void {
+    const { replicas } = this.#state;
+    const isOwned = (since: Instant): boolean =>
+      places.every(({ partition }) => {
+        const replica = replicas[partition];
+        return replica !== undefined && this.#mayRead(replica, since);
+      });
+    const answer = (since: Instant): void => {
+      const isTouched = places.some(({ partition, seq }) => {
+        const replica = replicas[partition];
+        return replica === undefined || isTouchedByRounds(replica, seq, prefixes);
+      });
+      ticket.answer(Number(!isTouched && isOwned(since) && this.#host.isAwake()));
+    };
+    const now = this.#host.now();
+    if (isOwned(now)) answer(now);
+    else this.#data.whenSure(answer);
   }
 
   #hear(catalog: Catalog, sharding: Sharding): Reply {

@@ -84,10 +84,11 @@ export class ShareHost implements SearchHost {
     const { sharding, partitions, catalog } = this.#covering;
     const own = this.#own;
     const { random, layouts, recordBytes, encodingLimits, typeOfRecord, aheadMs, now } = own;
+    const maps = new Map(Array.from(partitions.values(), ({ table }) => [table, table.databaseMap]));
     const finder = new RingFinder(sharding, (partition, key) => {
       const table = partitions.get(partition)?.table;
       try {
-        return table && findIn(table, key);
+        return table && findIn(table, maps.get(table)?.storedKey(key) ?? key);
       } catch (error) {
         noteBroken(this.#slave.host, table, error);
         throw error;

@@ -46,7 +46,7 @@ export const transactionOf =
  * Applies a FUNCTION command for the rest of this transaction only. The server that the client is connected to makes
  * the permanent change, and supplies the reply (L12).
  */
-function change(scripts: Functions, { args }: Queued): Reply {
+export function change(scripts: Functions, { args }: Queued): Reply {
   const order = librariesOrderIn(args);
   const changed = order instanceof Failure ? order : changedLibraries(scripts.libraries, order.change);
   if (changed instanceof Failure) return changed;

@@ -18,9 +18,8 @@ import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { partitionOf, slotOfKey, UNSHARDED } from '../../../common/slot.ts';
 import type { Instant } from '../../../common/time.ts';
 import type { Data, Read } from '../../../redis/keyspace/data.ts';
-import type { Share } from '../../../redis/keyspace/locks/steps.ts';
+import type { WatchCheck } from '../../../redis/rounds/steps.ts';
 import { UNNOTICED } from '../../../redis/keyspace/lookups.ts';
-import type { Write } from '../../../redis/keyspace/write-set.ts';
 import type { WriterId } from '../../log/dedup-lines.ts';
 import type { Client } from '../links/client.ts';
 import type { DataCommands } from '../commands/data-commands.ts';
@@ -54,7 +53,7 @@ const FEW_COMMANDS = 32;
 
 const EXEC = Buffer.from('EXEC');
 
-function spelledOut({ scripts }: Client, command: Queued): Queued {
+export function spelledOut({ scripts }: Client, command: Queued): Queued {
   noteProgress();
   const { spec, database = 0 } = command;
   return isScript(spec) ? { spec, database, args: scripts.spelledOut(command) } : command;
@@ -68,7 +67,7 @@ const existsIn =
 export class Transactions {
   readonly #state: State;
   readonly #data: DataCommands;
-  /** The link on which each gateway has last watched keys. Its steps come on another link. */
+  /** The link on which each gateway has last watched keys. */
   readonly #watchers = new Map<WriterId, Client>();
 
   constructor(state: State, data: DataCommands) {
@@ -104,22 +103,16 @@ export class Transactions {
     if (writer !== undefined && this.#watchers.get(writer) === client) this.#watchers.delete(writer);
   }
 
-  /** One partition's share of a cross-partition transaction as a write, and its commands with their scripts' texts. */
-  shareOf(
-    client: Client,
-    { partition, watches }: Share,
-    queued: readonly Queued[],
-  ): { readonly write: Write; readonly commands: readonly Queued[] } {
-    const commands = queued.map((command) => spelledOut(client, command));
-    const sender = client.order?.sender;
-    const known = sender && this.#watchers.get(sender.writer);
-    const watcher = known !== undefined && known.order?.sender.start === sender?.start ? known : client;
-    const transaction = transactionOf(
-      commands,
-      (data) => this.#isUnchanged(watcher, partition, watches, data),
-      this.#state.config.scripts,
-    );
-    return { write: needingReplicas(this.#state, partition, commands, transaction), commands };
+  /** The keys of a gateway's watches in this partition, or undefined if any has changed (Y4). */
+  unchangedKeys(
+    { gateway, start, numbers }: WatchCheck,
+    partition: Partition,
+    data: Data,
+  ): readonly Key[] | undefined {
+    const client = this.#watchers.get(gateway as WriterId); // An unknown id finds nothing.
+    if (client?.order?.sender.start !== start || !this.#isUnchanged(client, partition, numbers, data))
+      return undefined;
+    return client.watches.all(numbers)?.flatMap(({ keys }) => keys.map(({ counter }) => counter.key));
   }
 
   /** Handles `PIAZZA UNWATCH number …`, given its arguments. */

@@ -15,7 +15,7 @@ import type { Write } from '../../../redis/keyspace/write-set.ts';
 import type { Partition } from '../../../common/ids.ts';
 import type { State } from '../../state.ts';
 
-const noGoodReplicasInExec = new Failure(
+export const noGoodReplicasInExec = new Failure(
   `EXECABORT Transaction discarded because of: ${noGoodReplicas.text}`,
 );
 
@@ -38,7 +38,7 @@ export function lacksGoodReplicas({ host, replicas }: State, partition: Partitio
   return replicasToWrite > 0 && (replicas[partition]?.configuration.members.length ?? 0) <= replicasToWrite;
 }
 
-const writes = (spec: CommandSpec | undefined, args: readonly Buffer[]): boolean =>
+export const writes = (spec: CommandSpec | undefined, args: readonly Buffer[]): boolean =>
   spec !== undefined && specIn(spec, args).flags.includes('write');
 
 /**

@@ -8,13 +8,14 @@
  */
 import { changesOf, emptied, expired } from '../../../redis/commands/events.ts';
 import { FLUSH_KEY } from '../../../redis/keyspace/database-map.ts';
-import { isLockKey } from '../../../redis/keyspace/locks/records.ts';
+import { SEAL_KEY } from '../../../redis/rounds/records.ts';
+import { Seal } from '../../log/seal.ts';
 import { WriteSet, type Effect, type Entry } from '../../../redis/keyspace/write-set.ts';
 import { expiredFieldsIn, isTimed } from '../../../redis/keyspace/field-times.ts';
 import { abandonment } from '../../../redis/keyspace/pages/write-set-pages.ts';
 import { haveSameRoots, rootsAt } from '../../../redis/keyspace/pages/large.ts';
 import type { PageId } from '../../../redis/keyspace/pages/page.ts';
-import { isHidden, isOfTransaction, type Key } from '../../../common/ids.ts';
+import { isHidden, type Key } from '../../../common/ids.ts';
 import { invariant } from '../../../common/invariant.ts';
 import type { KeyChange } from '../../../common/key-change.ts';
 import { flat } from '../../../common/util/add-to.ts';
@@ -154,7 +155,7 @@ export class WriteBatch {
     const { effects: own } = writeSet;
     if (beginsWithFlush(own)) {
       noteReady(this.#state, pendingEntry.replica, wokenBy(pendingEntry.replica, writeSet, args));
-      return this.#flush(pendingEntry, own);
+      return this.#flush(pendingEntry, own, writeSet.changes);
     }
     const met = this.#removable(pendingEntry, writeSet);
     const removals = met.length === 0 ? NOTHING : removalsOf(met, own);
@@ -195,7 +196,7 @@ export class WriteBatch {
   }
 
   /** Adds a FLUSHALL or FLUSHDB, which must begin a new log entry. */
-  #flush(pendingEntry: PendingEntry, effects: readonly Effect[]): true {
+  #flush(pendingEntry: PendingEntry, effects: readonly Effect[], changes = FLUSHED): true {
     const { replica } = pendingEntry;
     const { partition, configuration, role } = replica;
     this.#end(pendingEntry);
@@ -204,13 +205,12 @@ export class WriteBatch {
     replica.prepared.flushAt(seq);
     this.#state.share?.noteFlush(replica);
     if (role.kind === 'owner') role.uses = undefined;
-    const changes = [{ key: FLUSH_KEY, events: ['flush'] }];
     this.#state.host.notifications?.proposal(partition, { epoch: configuration.epoch, seq }, changes);
     for (const kept of effects) this.#put(pendingEntry, kept, seq);
     return true;
   }
 
-  /** The expired keys that a command has found, and that may be removed. A move in (T2) or a lock (Y10) keeps them. */
+  /** The expired keys that a command has found, and that may be removed. A move in (T2) or a lock (Y3) keeps them. */
   #removable({ replica }: PendingEntry, { expired: met }: WriteSet): readonly Key[] {
     if (met.length === 0) return met;
     return keepsExpired(this.#state.move) ? [] : met.filter((key) => lockOn(replica, key) === undefined);
@@ -236,7 +236,7 @@ export class WriteBatch {
     effects.set(effect.key, effect);
     this.count(pendingEntry, effectBytes(effect) - (replaced === undefined ? 0 : effectBytes(replaced)));
     if (!isHidden(effect.key)) this.#noteUse(pendingEntry.replica, effect);
-    else noteIfLock(pendingEntry.replica, effect, seq);
+    else noteIfSeal(pendingEntry.replica, effect, seq);
   }
 
   #noteUse(replica: Replica, { kind, key }: Effect): void {
@@ -316,11 +316,13 @@ export class WriteBatch {
 }
 
 const NOTHING: readonly Effect[] = [];
+const FLUSHED: readonly KeyChange[] = [{ key: FLUSH_KEY, events: ['flush'] }];
 const NO_KEYS: readonly Key[] = [];
 
-function noteIfLock({ prepared }: Replica, effect: Effect, seq: number): void {
-  if (effect.kind === 'put' && isOfTransaction(effect.key) && isLockKey(effect.key))
-    prepared.noteLock(effect.key, effect.value, seq);
+function noteIfSeal({ prepared }: Replica, effect: Effect, seq: number): void {
+  if (effect.key !== SEAL_KEY) return;
+  prepared.sealed = { seal: effect.kind === 'put' ? new Seal(effect.value) : undefined, seq };
+  if (effect.kind === 'delete') prepared.hold = undefined;
 }
 
 /** A command's keyspace events, with client-visible database numbers. `given` is for writes without a command. */
@@ -377,6 +379,7 @@ const swapBy =
     before: readView.databaseMap,
     after: writeSet.databaseMap,
     isStored: (key) => new WriteSet(readView).find(key) !== undefined,
+    written: KeyMap.of(writeSet.effects.map(({ key }) => key)),
   });
 
 const beginsWithFlush = (effects: readonly Effect[]): boolean => effects[0]?.key === FLUSH_KEY;

@@ -40,9 +40,9 @@ describe('a flush in a transaction', () => {
 
   for (const [options, why] of [
     [{ allowFlush: false }, '--allow-flush yes'],
-    [{ partitions: 2 }, '--partitions 1'],
+    [{ partitions: 2 }, 'use a gateway'],
   ] as const)
-    it(`is refused with all the rest without ${why}`, () => {
+    it(`is refused with all the rest, and says: ${why}`, () => {
       const [, refusal, , outcome] = new SlaveDispatcher(options).say('MULTI', 'FLUSHDB', 'PING', 'EXEC');
       expect(refusal)
         .to.match(/^-ERR /)

@@ -27,10 +27,7 @@ export function recordIn(model: Model): Buffer {
 
 export const runNamed = (name: string): Run => runOf(commandOf(Buffer.from(name)) as CommandSpec) as Run;
 
-export function changesBy(
-  model: Model,
-  args: readonly Buffer[],
-): { reply: Reply; changes: readonly KeyChange[] } {
+function changesBy(model: Model, args: readonly Buffer[]): { reply: Reply; changes: readonly KeyChange[] } {
   const writeSet = new WriteSet(model);
   const reply = model.evaluate(runNamed(`${args[0]}`), args, writeSet);
   return { reply, changes: writeSet.changes ?? changesOf(args, writeSet.effects) };

@@ -81,35 +81,11 @@ describe('a compaction rule', () => {
     `);
   });
 
-  it('does not stop the samples of a copy, or of a former source, in another slot of a ring', () => {
+  it('refuses only the samples that close a bucket, if its destination is out of reach', () => {
     const model = withRule();
-    model.data.holdsAll = false;
-    model.expect(`
-      COPY a copy → 1
-      TS.ADD copy 1 1 → 1
-      DEL {a}b → 1
-      RENAME a c → OK
-      TS.ADD c 1 1 → 1
-    `);
-  });
-
-  it('needs one slot in a ring, and stops the samples of a source that was loaded without it', () => {
-    const model = withRule().expect(`
-      TS.CREATE c → OK
-      TS.CREATERULE a c AGGREGATION sum 10 → OK
-    `);
-    model.data.holdsAll = false;
-    for (const line of [
-      'TS.ADD a 1 1',
-      'RENAME a {a}e',
-      'RENAME {a}b d',
-      'TS.CREATERULE c a AGGREGATION sum 10',
-    ])
-      expect(model.say(line)).to.match(/^CROSSSLOT/);
-    model.expect(`
-      TS.DELETERULE a c → OK
-      TS.MADD a 1 1 a 11 2 → [1 11]
-      TS.GET {a}b → [0 1]
-    `);
+    Object.assign(model.data, { holds: (name: string) => name !== '{a}b' });
+    model.expect('TS.ADD a 1 1 → 1');
+    expect(model.say('TS.ADD a 11 1')).to.match(/^CROSSSLOT .* send the command to a gateway/);
+    model.expect('TS.GET a → [1 1]');
   });
 });

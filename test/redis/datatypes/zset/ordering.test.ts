@@ -25,4 +25,22 @@ describe('members in order', () => {
       }),
     );
   });
+
+  it('are so too if they are many, with scores of any sign and size', () => {
+    const score = fc.oneof(
+      fc.double({ noNaN: true }),
+      fc.nat(9).map((last) => 2 ** 40 + last),
+      fc.constantFrom(-0, 0),
+    );
+    fc.assert(
+      fc.property(fc.array(score, { minLength: 300, maxLength: 400 }), (scores) => {
+        const members = scores.map((_, at) => Buffer.from(`${at}`));
+        const all = members.map((member, at) => ({ member, score: scores[at] }));
+        expect(inOrder(members, scores)).to.deep.equal(
+          all.sort((a, b) => a.score - b.score || Buffer.compare(a.member, b.member)),
+        );
+      }),
+      { numRuns: 10 },
+    );
+  });
 });

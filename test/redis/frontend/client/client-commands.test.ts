@@ -93,15 +93,15 @@ describe('CLIENT', () => {
     const [self, other] = [fakeSession(1), fakeSession(2)];
     const deps = depsOf(self, other);
     const told: string[] = [];
+    let hear: (finding: 'nothing') => void;
     const wait = (): void =>
-      deps.blocked.retrying.begin({
+      deps.blocked.begin({
         client: other,
         keys: [key('jobs')],
-        group: 'list',
-        isWokenBy: () => true,
         timeoutMs: 0,
-        ask: (hear) => hear('nothing'),
-        probe: (hear) => hear(true),
+        hasBlocked: true,
+        wait: (then) => void (hear = then),
+        withdraw: () => hear('nothing'),
         end: (ending) => void told.push(ending),
       });
     const say = (args: string): string => wireOf(`CLIENT UNBLOCK ${args}`, self, deps);

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { fault, uncertain } from '../../../../src/common/fault.ts';
 import { Failure, OK, type Reply } from '../../../../src/common/reply.ts';
-import { CommandStats } from '../../../../src/redis/frontend/info/command-stats.ts';
+import { CommandStats, latencyFields } from '../../../../src/redis/frontend/info/command-stats.ts';
 
 const bytes = (text: string): Buffer => Buffer.from(text);
 
@@ -12,7 +12,11 @@ describe('the figures of commands', () => {
   const note = (line: string, reply: Reply, tookMs = 0): void =>
     stats.note(line.split(' ').map(bytes), tookMs, reply, undefined);
   const found = (): Readonly<Record<string, string | number>> =>
-    Object.fromEntries(stats.info().flatMap(([, fields]) => fields));
+    Object.fromEntries([
+      ...stats.commandFields,
+      ...latencyFields(stats.histograms, stats.percentiles),
+      ...stats.info().flatMap(([, fields]) => fields),
+    ]);
 
   beforeEach(() => {
     stats = new CommandStats();

@@ -7,7 +7,8 @@ import { SlaveDispatcher } from '../../../support/fakes/slave-dispatcher.ts';
 function countsAfter(...lines: readonly string[]): Readonly<Record<string, string>> {
   const dispatcher = new SlaveDispatcher();
   dispatcher.say('SET text a', ...lines);
-  const fields = dispatcher.commands.dispatcher.stats.info().flatMap(([, some]) => some);
+  const { stats } = dispatcher.commands.dispatcher;
+  const fields = [...stats.commandFields, ...stats.info().flatMap(([, some]) => some)];
   return Object.fromEntries(
     fields
       .filter(([name]) => /^(cmd|error)stat_/.test(name))

@@ -116,6 +116,17 @@ describe('INFO and CONFIG', () => {
     expect(stats.info()).not.to.deep.equal(new CommandStats().info());
     expect(wireOf('CONFIG RESETSTAT', fakeSession(), deps)).to.equal('+OK');
     expect(stats.info()).to.deep.equal(new CommandStats().info());
+    expect(stats.commandFields).to.deep.equal([]);
+  });
+
+  it('build the figures of each command only for an INFO that prints them', () => {
+    const stats = new CommandStats();
+    const deps = { ...depsOf(), stats, info: () => stats.info() };
+    stats.note([Buffer.from('GET'), Buffer.from('a')], 1, Buffer.from('x'), undefined);
+    expect(wireOf('INFO all', fakeSession(), deps)).to.include('cmdstat_get:calls=1');
+    for (const name of ['commandFields', 'histograms'])
+      Object.defineProperty(stats, name, { get: () => expect.fail(`${name} are built`) });
+    expect(wireOf('INFO', fakeSession(), deps)).to.include('# Errorstats');
   });
 
   it('and TIME, ROLE and LATENCY what they know', () => {

@@ -87,6 +87,33 @@ describe('saved indexes', () => {
     expect(restarted(slave)).to.deep.equal({ loads: 1, count: '*1 :96' });
   });
 
+  it('pause after a slow save while writes go on, but not once they have stopped', () => {
+    const slave = saved();
+    const rewrite = (n: number): void => slave.write(...documents(60).map((_, at) => `HSET d:${at} n -${n}`));
+    const pass = (ms: number): void => {
+      slave.slave.bench.now += ms;
+      slave.settle();
+    };
+    rewrite(1);
+    for (let operation = 0; operation < 10; operation += 1) {
+      slave.turn();
+      slave.slave.bench.now += 1_000;
+      slave.operate(1);
+    }
+    const slow = slave.filesOf('.index');
+    for (const n of [2, 3, 4, 5]) {
+      rewrite(n);
+      pass(1_000);
+    }
+    expect(slave.filesOf('.index')).to.deep.equal(slow);
+    pass(2_000);
+    expect(slave.filesOf('.index')).to.have.length(1).and.not.deep.equal(slow);
+    const atRest = slave.filesOf('.index');
+    rewrite(6);
+    pass(1_000);
+    expect(slave.filesOf('.index'), 'the pause is still owed').to.deep.equal(atRest);
+  });
+
   it('have the writes that come while they are loaded', () => {
     for (let operations = 0; operations < 16; operations += 1) {
       const slave = saved('FT.CREATE i SCHEMA n NUMERIC');

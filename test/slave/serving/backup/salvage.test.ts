@@ -84,7 +84,7 @@ describe('a backup of the last replica', () => {
   it('ends only when the pages behind the last key are counted', () => {
     store(`SETRANGE ${K3} 0 ${'x'.repeat(4_400_000)}`, `APPEND ${K3} x`);
     scene.say(`DEL ${K3}`);
-    scene.bench.feed({ kind: 'snapshot', request: { kind: 'checkpoint', partitions: [P] } });
+    scene.bench.feed({ kind: 'checkpoint', partitions: [P] });
     scene.bench.persist();
     const name = open();
     const last = /^\*2 \$1 (\w) /.exec(read(name))?.[1] ?? '';

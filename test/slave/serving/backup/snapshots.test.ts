@@ -246,15 +246,6 @@ describe('a snapshot of partitions', () => {
     expect(begin('0123456789abcd00')).to.match(/^a\.1-/);
   });
 
-  it('gives way to another backup when its partitions have been handed over', () => {
-    for (const backup of [BACKUP, ...OTHERS]) read(begin(backup));
-    expect(begin('0123456789abcd00')).to.match(/^-ERR too many backups are running/);
-    scene.bench.fence(9);
-    scene.bench.announce(configuration(9, 'b'));
-    scene.bench.persist();
-    expect(begin('0123456789abcd00')).to.match(/^a\.1-/);
-  });
-
   it('is refused if its arguments make no sense', () => {
     for (const args of [
       '',

@@ -5,7 +5,9 @@ import fc from 'fast-check';
 import { keyIn } from '../../../../src/common/ids.ts';
 import { slotOf } from '../../../../src/common/slot.ts';
 import { DATABASE_MAP_KEY } from '../../../../src/redis/keyspace/database-map.ts';
-import { LockTable } from '../../../../src/slave/log/lock-table.ts';
+import { SEAL, SEAL_KEY } from '../../../../src/redis/rounds/records.ts';
+import { encoded } from '../../../../src/common/wire/layout.ts';
+import { RoundRecords } from '../../../../src/slave/log/seal.ts';
 import { replicaAt } from '../../../../src/slave/state.ts';
 import { RequestParser } from '../../../../src/redis/resp/request.ts';
 import { encodeCommand } from '../../../../src/redis/resp/writer.ts';
@@ -237,10 +239,20 @@ describe('databases on the fast path', () => {
     expect(get('f')).to.equal('');
   });
 
-  it('are left to the dispatcher while the partition has a lock', () => {
+  it('are left to the dispatcher while their key is sealed', () => {
     expect(get('f')).to.equal('$3 one');
-    const { locks } = (replicaAt(scene.bench.state, P).table.transactions = new LockTable());
-    locks.set(K1, { record: K1, host: P, at: 0, ttlMs: 1, keys: [keyIn(1, K1)], metAt: undefined });
+    const seal = {
+      round: '1',
+      hasAllKeys: false,
+      keys: [keyIn(1, 'f')],
+      effects: [],
+      planted: [],
+      staged: [],
+    };
+    const records = (replicaAt(scene.bench.state, P).table.rounds = new RoundRecords());
+    records.note(SEAL_KEY, encoded(SEAL, { ...seal, keys: [keyIn(1, 'another')] }));
+    expect(get('f')).to.equal('$3 one');
+    records.note(SEAL_KEY, encoded(SEAL, seal));
     expect(get('f')).to.equal('');
   });
 

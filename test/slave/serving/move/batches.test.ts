@@ -1,6 +1,13 @@
 /** A move in, at the owner of a partition. */
 import { expect } from 'chai';
 
+import { OK } from '../../../../src/common/reply.ts';
+import { encoded } from '../../../../src/common/wire/layout.ts';
+import { SEAL, SEAL_KEY } from '../../../../src/redis/rounds/records.ts';
+import { finishSeal } from '../../../../src/slave/serving/rounds/finishing.ts';
+import { put } from '../../../support/archive/transfer-logs.ts';
+import { ServingScene } from '../../../support/fakes/serving-scene.ts';
+import { K1 } from '../../../support/fakes/slave-bench.ts';
 import { wakeAt } from '../../../../src/slave/slave.ts';
 import { MovingDispatcher } from '../../../support/fakes/moving-dispatcher.ts';
 
@@ -212,4 +219,27 @@ describe('the owner, while any move is under way', () => {
       expect(replies.filter((reply) => reply.includes('READONLY'))).to.have.length(4);
       expect(dispatcher.say("EVAL return\tredis.call('get','a') 1 a")).to.eql(['$1 1']);
     });
+});
+
+describe("a move's empty batch", () => {
+  it("is answered only when the partition's seal is finished", () => {
+    const scene = new ServingScene();
+    const { bench } = scene;
+    const step = (change): void => {
+      const write = (_, writeSet) => change(writeSet) ?? OK;
+      const request = bench.request(`DEL ${K1}`, {
+        keys: [],
+        run: { kind: 'write', step: 'settles', write },
+      });
+      bench.feed({ kind: 'requests', requests: [{ ...request, ticket: -request.ticket }] });
+      bench.persist();
+    };
+    const effects = [put(K1, Buffer.from('sealed'))];
+    const seal = encoded(SEAL, { round: '1', hasAllKeys: false, keys: [], effects, planted: [], staged: [] });
+    step((writeSet) => writeSet.replay({ effects: [put(SEAL_KEY, seal)] }));
+    bench.control({ kind: 'users', version: 1, lines: [], move: { id: 'm', stage: 'out' } });
+    expect(scene.say('PIAZZA APPLY m source 0 0 0')).to.deep.equal([]);
+    step((writeSet) => finishSeal(bench.replica, writeSet, true));
+    expect(scene.say(`GET ${K1}`)).to.deep.equal([':0', '$6 sealed']);
+  });
 });

@@ -49,6 +49,19 @@ describe('the figures of a keyspace', () => {
     expect(shown()).to.deep.equal(['0 2 2 15', '2 1 1 2']);
   });
 
+  it('cost no read, and no look at a key, that an earlier INFO has made', () => {
+    for (let at = 0; at < 300; at += 1) scene.say(`SET {f}${at} 1 EX 3600`);
+    store();
+    for (let at = 0; at < 100; at += 1) scene.say(`SET {f}${at} 1`, `SET {f}new${at} 1 EX 3600`);
+    expect(shown()).to.deep.equal(['0 400 300 1']);
+    const { tables } = scene.bench.state.host;
+    tables.get = tables.has = tables.range = () => expect.fail('the store is read');
+    const { active } = scene.bench.replica.table.memtables;
+    expect(active.size).to.equal(200);
+    active.keyAt = active.expiryAt = () => expect.fail('a row is looked at');
+    expect(shown()).to.deep.equal(['0 400 300 1']);
+  });
+
   it('are added up by a gateway from what slaves have stored', () => {
     scene.say('SET {f}a 1', 'SET {f}b 1 EX 3600');
     store();

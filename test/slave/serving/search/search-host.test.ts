@@ -45,7 +45,7 @@ describe('a search', () => {
       const client = slave.client();
       expect(client.say(query)).to.deep.equal([]);
       slave.write('HSET d:199 n -1', 'DEL d:198', 'HSET d:new n 1');
-      slave.slave.bench.feed({ kind: 'snapshot', request: { kind: 'checkpoint', partitions: [0] } });
+      slave.slave.bench.feed({ kind: 'checkpoint', partitions: [0] });
       slave.turn();
       slave.write('DEL d:197', 'FLUSHALL');
       expect([slave.state.search.jobs.size, slave.hear(client, 1)]).to.deep.equal([1, before]);

@@ -3,6 +3,7 @@ import { expect } from 'chai';
 
 import { LABELS } from '../../../../src/common/ids.ts';
 import { instant, stamp } from '../../../../src/common/time.ts';
+import { LabelIndex } from '../../../../src/redis/datatypes/time-series/labels/label-index.ts';
 import { SlaveCommands } from '../../../../src/slave/serving/commands/slave-commands.ts';
 import { committedOf } from '../../../../src/slave/serving/reads/scan.ts';
 import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
@@ -45,6 +46,7 @@ function slaveWith(partitions: number) {
       }
       return heard.at(-1);
     },
+    bench,
     notes: () =>
       bench.state.replicas.flatMap((one) =>
         one ? [...committedOf(bench.state, one).entriesIn(LABELS, 0)] : [],
@@ -84,6 +86,30 @@ describe('the label notes', () => {
     expect(say('TS.CREATE b LABELS x 1', 'TS.ALTER a LABELS x 2', 'TS.QUERYINDEX x=1')).to.equal('*1 $1 b');
   });
 
+  it('are read from the store by the first query alone', () => {
+    const { say, bench } = slaveWith(1);
+    for (let at = 0; at < 100; at += 1) say(`TS.CREATE s${at} LABELS all 1 x ${at}`);
+    expect(say('TS.QUERYINDEX x=1')).to.equal('*1 $2 s1');
+    bench.state.host.tables.checkedRange = () => expect.fail('a range is read');
+    say('TS.ALTER s2 LABELS all 1 x 1', 'DEL s1');
+    expect(say('TS.QUERYINDEX all=1 x=(1,3)')).to.equal('*2 $2 s2 $2 s3');
+  });
+
+  it('are all read if their index is too large', () => {
+    const { say, bench } = slaveWith(1);
+    bench.replica.table.labels = new LabelIndex(1);
+    say('TS.CREATE a LABELS x 1', 'TS.CREATE b LABELS x 2');
+    expect(say('TS.QUERYINDEX x=1')).to.equal('*1 $1 a');
+  });
+
+  it('show nothing behind a flush that is not committed', () => {
+    const { say } = slaveWith(1);
+    say('TS.CREATE a LABELS x 1');
+    expect(say('MULTI', 'FLUSHALL', 'TS.QUERYINDEX x=1', 'EXEC')).to.equal('*2 +OK *0');
+    say('TS.CREATE b LABELS x 1');
+    expect(say('TS.QUERYINDEX x=1')).to.equal('*1 $1 b');
+  });
+
   it('serve filters, selected labels and groups', () => {
     const { say } = slaveWith(1);
     say('TS.ADD a 1 1 LABELS x 1 y 1', 'TS.ADD b 1 2 LABELS x 2 y 1', 'TS.ADD c 2 4 LABELS x 2');
@@ -99,6 +125,5 @@ describe('the label notes', () => {
     const { say } = slaveWith(2);
     say(`TS.CREATE ${K1} LABELS x 1`);
     expect(say('TS.MGET FILTER x=1')).to.include('send it to the gateway');
-    expect(say('PIAZZA SERIESPART 0 TS.QUERYINDEX x=1')).to.equal(`*1 *3 $1 ${K1} $0  $0`);
   });
 });

@@ -11,6 +11,7 @@ import { noteWork } from '../../../../common/memory/drawing.ts';
 import { totalLength } from '../../../../common/util/slices.ts';
 import { CommandError } from '../../../keyspace/command-error.ts';
 import { nameOf } from '../../../keyspace/elements.ts';
+import type { WantedLabel } from '../../../keyspace/entry.ts';
 import { decodePairs } from '../layout.ts';
 import { refusal } from '../opening.ts';
 
@@ -37,8 +38,7 @@ const UNREADABLE = refusal('failed parsing labels');
 export function filterOf(expressions: readonly Buffer[]): LabelFilter {
   if (expressions.length > MATCHERS_MAX || totalLength(expressions) > BYTES_MAX) throw TOO_LARGE;
   const filter = expressions.map((expression) => matcherOf(nameOf(expression)));
-  if (!filter.some(({ isWanted, values }) => isWanted && values !== undefined))
-    throw refusal('please provide at least one matcher');
+  if (wantedBy(filter).length === 0) throw refusal('please provide at least one matcher');
   return filter;
 }
 
@@ -57,6 +57,10 @@ function listIn(text: string): readonly string[] {
   if (!text.endsWith(')') || values.includes('')) throw UNREADABLE;
   return values;
 }
+
+/** The labels of which the filter names the values. Every filter has at least one. */
+export const wantedBy = (filter: LabelFilter): readonly WantedLabel[] =>
+  filter.flatMap(({ name, values, isWanted }) => (isWanted && values !== undefined ? { name, values } : []));
 
 /** `labels` are encoded. A name may occur in them several times. */
 export function matches(filter: LabelFilter, labels: Buffer): boolean {

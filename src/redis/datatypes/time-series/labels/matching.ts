@@ -13,7 +13,7 @@ import { ResultBudget } from '../../../keyspace/result-budget.ts';
 import { lastSampleOf, samplesOf } from '../ranges/selection.ts';
 import type { Named } from '../rules/links.ts';
 import { Series } from '../series.ts';
-import { type LabelFilter, matches } from './filter.ts';
+import { type LabelFilter, matches, wantedBy } from './filter.ts';
 import { isSeries, notesIn } from './notes.ts';
 import type { LabelQuery } from './query.ts';
 
@@ -21,7 +21,7 @@ import type { LabelQuery } from './query.ts';
 export type Match = readonly [name: Buffer, labels: Buffer, samples: Buffer];
 
 /** The keys of a partition. */
-export interface PartitionKeys extends Pick<AllKeys, 'committed' | 'database'> {
+interface PartitionKeys extends Pick<AllKeys, 'committed' | 'database'> {
   readonly changed: Iterable<readonly [Key, Entry | undefined]>;
 }
 
@@ -32,19 +32,31 @@ export function matchesOf(query: LabelQuery, data: Data, keys: PartitionKeys): r
   const budget = new ResultBudget();
   const found: Match[] = [];
   for (const name of candidatesOf(query.filter, keys)) {
-    noteWork();
-    const series = isSeries(data.beside(name)) ? data.open(name, Series) : undefined;
-    if (series === undefined || !matches(query.filter, series.labels)) continue;
-    const labels = query.kind === 'keys' ? EMPTY : Buffer.from(series.labels);
-    budget.add(name.length + labels.length, MATCH_ELEMENTS);
-    found.push([keyBytes(name), labels, samplesFor(query, { name, series, data }, budget)]);
+    const match = matchOf(query, { name, data }, budget);
+    if (match !== undefined) found.push(match);
   }
   return found;
 }
 
-function candidatesOf(filter: LabelFilter, { committed, changed, database }: PartitionKeys): readonly Key[] {
+export function matchOf(
+  query: LabelQuery,
+  { name, data }: Omit<Named, 'series'>,
+  budget: ResultBudget,
+): Match | undefined {
+  noteWork();
+  const series = isSeries(data.beside(name)) ? data.open(name, Series) : undefined;
+  if (series === undefined || !matches(query.filter, series.labels)) return undefined;
+  const labels = query.kind === 'keys' ? EMPTY : Buffer.from(series.labels);
+  budget.add(name.length + labels.length, MATCH_ELEMENTS);
+  return [keyBytes(name), labels, samplesFor(query, { name, series, data }, budget)];
+}
+
+export function candidatesOf(
+  filter: LabelFilter,
+  { committed, changed, database }: PartitionKeys,
+): readonly Key[] {
   const names = new KeyMap<Key>();
-  for (const [name, labels] of notesIn(committed, database))
+  for (const [name, labels] of notesIn(committed, database, wantedBy(filter)))
     if (matches(filter, labels)) names.set(key(name), key(name));
   for (const [stored, entry] of changed) {
     noteWork();

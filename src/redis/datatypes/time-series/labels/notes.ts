@@ -1,6 +1,7 @@
 /**
  * Each time series with labels has a *label note*: a record in a hidden database, so that a query by labels reads only
- * the notes of its database, and the series that match. A slave derives the notes from each write's effects.
+ * notes, and the series that match. A slave derives the notes from each write's effects, and indexes them in memory
+ * (`label-index.ts`).
  *
  *     key:     {database} │ SHA-256 of the series' key
  *     value:   the series' key as a text │ its labels (`../layout.ts`)
@@ -12,7 +13,7 @@ import { slotOf } from '../../../../common/slot.ts';
 import { EMPTY } from '../../../../common/util/empty.ts';
 import { sha256 } from '../../../../common/util/sha256.ts';
 import { roomFor } from '../../../../common/util/short-copy.ts';
-import type { Committed, Effect, Entry } from '../../../keyspace/entry.ts';
+import type { Committed, Effect, Entry, WantedLabel } from '../../../keyspace/entry.ts';
 import { isLarge, rootsOf } from '../../../keyspace/pages/large.ts';
 import { heightOf, PAGE_ID_BYTES } from '../../../keyspace/pages/page.ts';
 import { pageKey } from '../../../keyspace/pages/write-set-pages.ts';
@@ -66,12 +67,25 @@ export function noteFor(series: Key, labels: Buffer): Effect {
   return { kind: 'put', key: note, value, isCollection: false, expiresAt: 0 };
 }
 
-/** The key and the encoded labels of each committed series with labels in this stored database. */
-export function* notesIn(committed: Committed, database: number): Iterable<readonly [Buffer, Buffer]> {
+/** The stored database of a note's series. */
+export const databaseOfNote = (note: Key): number => parseInt(nameOf(note).slice(1), 10);
+
+/** The key and the encoded labels of at least those committed series in a stored database that have these labels. */
+export function* notesIn(
+  committed: Committed,
+  database: number,
+  wanted: readonly WantedLabel[],
+): Iterable<readonly [Buffer, Buffer]> {
+  for (const value of committed.notesWith?.(database, wanted) ?? allNotesIn(committed, database)) {
+    const place = { at: 0 };
+    yield [textAt(value, place) ?? EMPTY, value.subarray(place.at)];
+  }
+}
+
+function* allNotesIn(committed: Committed, database: number): Iterable<Buffer> {
   const prefix = prefixOf(database);
   for (const [note, { value }] of committed.entriesIn(LABELS, slotOf(prefix), prefix)) {
     if (!nameOf(note).startsWith(prefix)) return;
-    const place = { at: 0 };
-    yield [textAt(value, place) ?? EMPTY, value.subarray(place.at)];
+    yield value;
   }
 }

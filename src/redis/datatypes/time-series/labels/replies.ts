@@ -17,11 +17,11 @@ const noPermission = new Failure(
   "NOPERM TSDB: current user doesn't have read permission to one or more keys that match the specified filter",
 );
 
-/** A label query in a transaction or a script, or at a slave that has the only partition. */
 export const queryByLabels: Read = (args, data) => {
   const query = labelQueryIn(args);
   const all = data.allKeys();
-  return labelReplyOf(query, matchesOf(query, data, all), all.isVisible);
+  const found = all.committed.seriesMatching?.(args, all) ?? matchesOf(query, data, all);
+  return labelReplyOf(query, found, all.isVisible);
 };
 
 /** A series in a reply. RESP3 has it as an entry of a map, with more elements than RESP2. */

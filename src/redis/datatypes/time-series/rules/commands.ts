@@ -9,7 +9,7 @@ import { Accumulator } from '../aggregators.ts';
 import { existingAt, refusal } from '../opening.ts';
 import { Options, timestampOf } from '../options.ts';
 import { aggregatorsIn } from '../ranges/query.ts';
-import { areTogether, destinationOf, rulesApart, rulesOf, sourceOf } from './links.ts';
+import { destinationOf, rulesOf, sourceOf } from './links.ts';
 import { type Rule, RULES_MAX } from './rule.ts';
 
 const tooManyRules = fault('LIMIT', `a time series has at most ${RULES_MAX} compaction rules`);
@@ -20,7 +20,6 @@ export const createRule: Write = (args, writeSet) => {
   if (rule === undefined) return wrongArity('ts.createrule');
   if (rule.destination.equals(argument(args, 1)))
     throw refusal('the source key and destination key should be different');
-  if (!areTogether(key(argument(args, 1)), key(rule.destination), writeSet)) return rulesApart;
   const source = existingAt(args, writeSet);
   if (sourceOf(source) !== undefined) throw refusal('the source key already has a source rule');
   const destination = existingAt(args, writeSet, 2);

@@ -5,11 +5,11 @@
  * MOVE need not know about rules, and a restore may bring the two series in any order. A crafted dump cannot make a
  * rule write to a series whose owner has not agreed to it.
  *
- * In a ring both must have one slot, as in Redis Cluster, so that a sample is one write to one partition.
+ * In a ring the two may be in different partitions. A command that looks at the other one then strays, and its gateway
+ * has the conductor run it (protocol, Y1). A sample that closes no bucket does not look.
  */
 import { type Key, key, keyBytes } from '../../../../common/ids.ts';
 import { Failure } from '../../../../common/reply.ts';
-import { slotOf } from '../../../../common/slot.ts';
 import { CommandError } from '../../../keyspace/command-error.ts';
 import type { Data } from '../../../keyspace/data.ts';
 import { isOfType } from '../../../keyspace/entry.ts';
@@ -24,18 +24,17 @@ export interface Named<On extends Data = Data> {
   readonly data: On;
 }
 
-export const rulesApart = new Failure(
-  'CROSSSLOT the source and the destination of a compaction rule must hash to the same slot: use the same {tag} in both keys',
-  'unsupported',
+const APART = new CommandError(
+  new Failure(
+    'CROSSSLOT a compaction rule links this series to another partition: send the command to a gateway, or use the same {tag} in both keys',
+    'unsupported',
+  ),
 );
-
-export const areTogether = (one: Key, other: Key, { holdsAll }: Data): boolean =>
-  holdsAll === true || slotOf(one) === slotOf(other);
 
 function partnerOf({ name, data }: Named, partner: Buffer | undefined): Series | undefined {
   const other = partner && key(partner);
-  if (other === undefined || other === name || !areTogether(name, other, data)) return undefined;
-  return isOfType(data.beside(other), Series.type) ? data.open(other, Series) : undefined;
+  if (other === undefined || other === name) return undefined;
+  return isOfType(data.beside(other, APART), Series.type) ? data.open(other, Series) : undefined;
 }
 
 /** The destination of a rule, if the rule is live. */
@@ -44,13 +43,9 @@ export function destinationOf(source: Named, { destination }: Rule): Series | un
   return series?.source?.equals(keyBytes(source.name)) === true ? series : undefined;
 }
 
-/** Whether a rule's destination is out of reach. Only a dump of a single Redis brings such a rule into a ring. */
-export const isApart = ({ name, data }: Named, { destination }: Rule): boolean =>
-  !areTogether(name, key(destination), data);
-
-/** The rules that are live, or may be. */
+/** The rules that are live. */
 export const rulesOf = (source: Named): readonly Rule[] =>
-  source.series.rules.filter((rule) => isApart(source, rule) || destinationOf(source, rule) !== undefined);
+  source.series.rules.filter((rule) => destinationOf(source, rule) !== undefined);
 
 /** The live rule that writes to this series, and the series that has the rule. */
 export function sourceOf(destination: Named): { readonly series: Series; readonly rule: Rule } | undefined {
@@ -59,20 +54,15 @@ export function sourceOf(destination: Named): { readonly series: Series; readonl
   return series && rule && { series, rule };
 }
 
-/**
- * Points the partners of a series that is about to be renamed at its new key.
- * @throws CommandError if the new key would part the series from them, or one is out of reach.
- */
+/** Points the partners of a series that is about to be renamed at its new key. */
 export function relink(name: Key, newName: Key, data: WriteSet): void {
   const named = { name, series: data.open(name, Series), data };
   const source = sourceOf(named)?.series;
   const destinations = named.series.rules.flatMap((rule) => destinationOf(named, rule) ?? []);
   const rules = rulesOf(named);
-  if (rules.some((rule) => isApart(named, rule))) throw new CommandError(rulesApart);
-  // A dead rule would look like one that is out of reach, once the series has another slot.
+  // The new key could bring a dead rule back to life.
   if (rules.length < named.series.rules.length) named.series.setRules(rules);
   if (source === undefined && destinations.length === 0) return;
-  if (!areTogether(name, newName, data)) throw new CommandError(rulesApart);
   const renamed = keyBytes(newName);
   for (const destination of destinations) destination.setSource(renamed);
   source?.setRules(

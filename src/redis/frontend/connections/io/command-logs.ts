@@ -12,7 +12,6 @@ import type { User } from '../../../keyspace/rights.ts';
 
 type Logged = Holder &
   Limited &
-  Parameters<NonNullable<CommandStats['onError']>>[0] &
   Parameters<CommandStats['noteSizes']>[0]['client'] & {
     readonly protocol: 2 | 3;
     readonly database: number;
@@ -63,7 +62,6 @@ export class CommandLogs<Client extends Logged> {
       const { protocol, database } = client;
       stats.keyCosts.note({ args, database, requestBytes: command.size, tookMs, reply, raw, protocol });
     }
-    if (error !== undefined) stats?.onError?.(client, args, error);
     this.#noteIfSlow(args, tookMs);
   }
 

@@ -1,0 +1,113 @@
+/** What operators see of rounds, in a ring whose slaves may pause without a failover. The cases build on each other. */
+import { expect } from 'chai';
+import { Redis } from 'ioredis';
+
+import { sha1 } from '../../../src/common/util/sha1.ts';
+import { roundsText } from '../../../src/status/text/rounds-text.ts';
+import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { pause, STATUS_POLL_MS, until } from '../../support/processes/program.ts';
+
+const SLOW = `redis.call('incr', KEYS[1]) redis.call('incr', KEYS[2])
+  for i = 1, tonumber(ARGV[1]) do redis.call('get', KEYS[1]) end`;
+
+describe('rounds, as operators see them', function () {
+  this.timeout(60_000);
+  let cluster: ClusterProcesses;
+  let redis: Redis;
+  /** A key at each slave. The first slave is the conductor. */
+  let owned: readonly (readonly [slave: string, key: string])[];
+
+  before(async () => {
+    cluster = await ClusterProcesses.start({
+      slaves: 3,
+      coordination: ['--partitions', '8', '--window', '20000', '--promise', '15000'],
+      slave: ['--durability', 'os'],
+    });
+    redis = new Redis(cluster.ports.port, HOST);
+    const keys = await Promise.all(
+      Array.from({ length: 64 }, (_, at) => `k${at}`).map(async (key) => ({
+        key,
+        ...JSON.parse(`${await redis.call('PIAZZA', 'WHERE', key)}`),
+      })),
+    );
+    owned = [
+      ...new Map(keys.sort((a, b) => a.partition - b.partition).map(({ owner, key }) => [owner, key])),
+    ];
+    expect([keys[0].partition, owned.length]).to.deep.equal([0, 3]);
+  });
+
+  after(async () => {
+    redis.disconnect();
+    await cluster.end();
+  });
+
+  const metrics = async (): Promise<string> =>
+    (await fetch(`http://${HOST}:${cluster.ports.httpPort}/metrics`)).text();
+
+  async function untilStatusHas(pattern: RegExp): Promise<void> {
+    let text = '';
+    const holds = async (): Promise<boolean> =>
+      pattern.test((text = roundsText(await cluster.status()) ?? ''));
+    await until(`a status with ${pattern}`, holds, {
+      withinMs: 6_000,
+      pollMs: STATUS_POLL_MS,
+      now: () => text,
+    });
+  }
+
+  async function traced(
+    ...command: readonly (string | number)[]
+  ): Promise<{ by: string; marks: { what: string }[] }[]> {
+    const [, spans] = (await redis.call('PIAZZA', 'TRACE', ...command)) as string[];
+    return JSON.parse(spans);
+  }
+
+  it('are counted in the status, the metrics and INFO', async () => {
+    const [[conductor, a], [, b]] = owned;
+    const spans = await traced('MSET', a, 1, b, 1);
+    expect(spans.map(({ by }) => by).slice(-2)).to.deep.equal(['round', conductor]);
+    await untilStatusHas(/^rounds: 1 with 1 job/);
+    await until('a metric with the round', async () =>
+      (await metrics()).includes(`piazza_rounds_total{slave="${conductor}"} 1\n`),
+    );
+    await until('INFO has the round', async () =>
+      (await redis.info('piazza')).includes('piazza_rounds:1\r\n'),
+    );
+  });
+
+  it('name a slave that holds them up', async () => {
+    const [[, a], [slave, b]] = owned;
+    cluster.pause(slave);
+    setTimeout(() => cluster.resume(slave), 600);
+    await redis.mset(a, 2, b, 2);
+    await untilStatusHas(new RegExp(`held up by slaves? (\\S+, )*${slave}`));
+  });
+
+  it('name a script that holds them up', async () => {
+    const [[, a], [, b]] = owned;
+    let spans = [];
+    for (let calls = 20_000, tookMs = 0; tookMs < 700; calls *= 2) {
+      const began = performance.now();
+      spans = await traced('EVAL', SLOW, 2, a, b, calls);
+      tookMs = performance.now() - began;
+    }
+    const cause = `script ${sha1(Buffer.from(SLOW))}`;
+    expect(spans.at(-1).marks.at(-1).what).to.equal(`ran all jobs, held up by ${cause}`);
+    await untilStatusHas(new RegExp(`held up by ${cause}`));
+    await until('a metric with the cause', async () => (await metrics()).includes(`cause="${cause}"`));
+  });
+
+  it('leave an old seal while the conductor is paused', async () => {
+    const [[conductor], [silent, b], [, c]] = owned;
+    cluster.pause(silent);
+    const written = redis.mset(b, 3, c, 3);
+    await pause(150);
+    cluster.pause(conductor);
+    cluster.resume(silent);
+    await untilStatusHas(/\d old seals?, of up to/).finally(() => cluster.resume(conductor));
+    await written;
+    await until('the seals have ended', async () =>
+      (await redis.info('piazza')).includes('piazza_old_locks:0\r\n'),
+    );
+  });
+});
