@@ -20,7 +20,7 @@ export const eviction: readonly Bug[] = [
       {
         file: EVICTION,
         find: 'import { MaxmemoryShare }',
-        replace: "import { hold, writtenBy } from '../tables/tables.ts';\nimport { MaxmemoryShare }",
+        replace: "import { hold, writtenBy } from '../../tables/tables.ts';\nimport { MaxmemoryShare }",
       },
       { file: 'src/slave/tables/tables.ts', find: 'function hold(', replace: 'export function hold(' },
       {
