@@ -1,6 +1,7 @@
 /**
  * The number of the on-disk format, which a slave's identity record, the metadata log's head and an archive's objects
- * state (docs/formats.md). A program that finds a later format than it knows reports an error, and changes nothing.
+ * state (docs/internals/formats.md). A program that finds a later format than it knows reports an error, and
+ * changes nothing.
  */
 import { LaterFormat } from '../common/store/sealed.ts';
 

@@ -15,7 +15,7 @@ export interface Edit {
 
 export interface Bug {
   readonly name: string;
-  /** Its label in docs/protocol.md. */
+  /** Its label in docs/internals/protocol.md. */
   readonly rule: string;
   /** What is no longer done, and what comes of it. */
   readonly leavesOut: string;

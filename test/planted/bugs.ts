@@ -1,4 +1,4 @@
-/** All planted bugs. Each says which rule of docs/protocol.md it leaves out; `hunt.ts` lets the simulator look for them. */
+/** All planted bugs. Each says which rule of the protocol it leaves out; `hunt.ts` lets the simulator look for them. */
 import type { Bug } from './bug.ts';
 import { archive } from './bugs/archive.ts';
 import { copies } from './bugs/copies.ts';

@@ -23,7 +23,7 @@ describe('planted bugs', () => {
 
   it('each leave out a rule that the protocol has', () => {
     const rules = new Set(
-      [...textOf('docs/protocol.md').matchAll(/^ *- \*\*(\w+)\.?\*\*/gm)].map(([, rule]) => rule),
+      [...textOf('docs/internals/protocol.md').matchAll(/^ *- \*\*(\w+)\.?\*\*/gm)].map(([, rule]) => rule),
     );
     expect(bugs.map(({ rule }) => rule).filter((rule) => !rules.has(rule))).to.deep.equal([]);
   });

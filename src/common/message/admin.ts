@@ -173,7 +173,7 @@ export interface Status {
   readonly coordination: Coordination;
   /** The state of the metadata log's voters. */
   readonly journal: QuorumStatus;
-  /** The format in which the slaves store their data (docs/formats.md). */
+  /** The format in which the slaves store their data (docs/internals/formats.md). */
   readonly level?: number;
   readonly machines: readonly MachineStatus[];
   readonly safety: Safety;
