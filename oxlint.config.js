@@ -119,7 +119,7 @@ const refusedInSource = [
   {
     selector:
       ':matches(Identifier, PrivateIdentifier)[name=/([Oo]ath|[Ss]worn|[Ss]wear|[Ll]evelling|[Ss]eating|[Dd]oorkeeper|[Aa]udience|[Cc]ensus|[Cc]olleague|[Aa]ttendant|[Ss]urroundings|[Ss]helf|[Ss]helves|Desk|^desk|Wish|Ground)/]',
-    message: 'Use the word of docs/glossary.md.',
+    message: 'Use the word of docs/glossary.md or docs/internals/terms.md.',
   },
 ];
 

@@ -15,7 +15,7 @@ export interface Edit {
 
 export interface Bug {
   readonly name: string;
-  /** Its label in docs/internals/protocol.md. */
+  /** Its label in docs/internals/core-protocol.md or protocol.md. */
   readonly rule: string;
   /** What is no longer done, and what comes of it. */
   readonly leavesOut: string;

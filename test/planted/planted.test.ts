@@ -22,9 +22,8 @@ describe('planted bugs', () => {
   });
 
   it('each leave out a rule that the protocol has', () => {
-    const rules = new Set(
-      [...textOf('docs/internals/protocol.md').matchAll(/^ *- \*\*(\w+)\.?\*\*/gm)].map(([, rule]) => rule),
-    );
+    const protocol = textOf('docs/internals/core-protocol.md') + textOf('docs/internals/protocol.md');
+    const rules = new Set([...protocol.matchAll(/^ *- \*\*(\w+)\.?\*\*/gm)].map(([, rule]) => rule));
     expect(bugs.map(({ rule }) => rule).filter((rule) => !rules.has(rule))).to.deep.equal([]);
   });
 
