@@ -67,7 +67,7 @@ const listed = (lifetime: Lifetime): string =>
 
 const AT_RUN_TIME = `### Changes at run time
 
-A change at any server holds for the whole cluster. \`CONFIG REWRITE\` [keeps it](commands.md#settings-of-redis) for good.
+A change at any server holds for the whole cluster. \`CONFIG REWRITE\` [keeps it](configuration.md) for good.
 
 | changed by | unless it is saved, lasts |
 | --- | --- |

@@ -186,7 +186,7 @@ export const coordinationSettings = {
     option: 'redis-version',
     group: 'Network',
     what: 'version of Redis that the cluster presents to clients: 7.4 or 8.4',
-    why: 'Without it, a cluster keeps [its version](commands.md#the-version-of-redis). A new one takes 7.4, or 8.4 from the files of a Redis 8.',
+    why: 'Without it, a cluster keeps [its version](configuration.md#the-version-of-redis). A new one takes 7.4, or 8.4 from the files of a Redis 8.',
   },
   ...maxmemorySettings,
   ...voterSettings,

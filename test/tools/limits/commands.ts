@@ -82,7 +82,7 @@ export const replyLimits: Limits = () => [
   ['Any reply, with its framing', size(REPLY_BYTES_MAX), LIMIT],
   ['The reply to a destructive read, such as `LPOP`, `GETDEL` or a script', size(CACHED_BYTES_MAX), LIMIT],
   [
-    'All [streamed replies](commands.md#collections) that a server is gathering',
+    'All [streamed replies](data-types.md#collections) that a server is gathering',
     size(scaledToMemory(ASSEMBLED_BYTES_MAX)),
     `${LIMIT}; read the collection in parts`,
   ],
@@ -109,13 +109,13 @@ export const scriptLimits: Limits = () => [
   [
     'The CPU time of a script or transaction',
     seconds(scriptTimeLimitMsFor(BUSY_THRESHOLD_MS)),
-    `it is [rolled back](commands.md#scripts); \`--script-time-limit\` allows up to ${seconds(SCRIPT_TIME_LIMIT_MS_MAX)}`,
+    `it is [rolled back](scripts.md); \`--script-time-limit\` allows up to ${seconds(SCRIPT_TIME_LIMIT_MS_MAX)}`,
   ],
   ['The memory of a running script', size(scaledToMemory(SCRIPT_BYTES_MAX)), 'it fails, and is rolled back'],
   [
     'What all function libraries keep between calls',
     size(scaledToMemory(SCRIPT_BYTES_MAX)),
-    'the largest is [loaded anew](commands.md#scripts)',
+    'the largest is [loaded anew](scripts.md)',
   ],
   ['A line of `redis.log`', size(LOG_BYTES_MAX), 'it is cut'],
   ['The text of a script', size(TEXT_BYTES_MAX), ERROR],

@@ -9,12 +9,12 @@ import { SHARES } from './shares.ts';
 import { LARGE, limitRows, limitsOn, size, SMALL } from './table.ts';
 
 describe('docs/limits.md', () => {
-  it("has a column for the chart's memory limit", () => {
+  it("has figures for the chart's memory limit", () => {
     const values = textOf('deploy/helm/piazza/values.yaml');
     expect(values).to.include(`limits: { memory: ${SMALL.bytes / 2 ** 30}Gi }`);
   });
 
-  it('has a column in which the limits of commands have stopped growing', () => {
+  it('has figures for a machine on which the limits of commands have stopped growing', () => {
     const huge = { ...LARGE, bytes: 16 * LARGE.bytes, heapBytes: 16 * LARGE.heapBytes };
     for (const limits of [valueLimits, commandLimits, replyLimits, scriptLimits])
       expect(limitsOn(LARGE, limits)).to.deep.equal(limitsOn(huge, limits));
@@ -28,7 +28,7 @@ describe('docs/limits.md', () => {
 
   it('marks a limit that is lower in the container, and leaves the full limits to other tests', () => {
     const [, row] = limitRows(() => [['A value', size(scaledToMemory(VALUE_BYTES_MAX)), '']]);
-    expect(row).to.deep.equal(['A value', '128 MiB', '**64 MiB**', '']);
+    expect(row).to.deep.equal(['A value', '128 MiB (**64 MiB**)', '']);
     expect(scaledToMemory(1)).to.equal(1);
   });
 });

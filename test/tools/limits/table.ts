@@ -1,4 +1,4 @@
-/** The tables of docs/limits.md. Each limit is computed twice, under the memory of each column. */
+/** The tables of docs/limits.md. Each limit is computed twice, for a large machine and a small one. */
 import { limitMemoryTo } from '../../../src/common/memory/limits.ts';
 import { type Measurement, MemoryRoot } from '../../../src/common/memory/root.ts';
 
@@ -47,11 +47,10 @@ export function limitsOn(machine: Machine, limits: Limits): readonly Limit[] {
 export function limitRows(limits: Limits): readonly (readonly string[])[] {
   const small = limitsOn(SMALL, limits).map(([, limit]) => limit);
   return [
-    ['limit', `with ${size(LARGE.bytes)}`, `with ${size(SMALL.bytes)}`, 'beyond it'],
+    ['limit', `at most (with ${size(SMALL.bytes)})`, 'beyond it'],
     ...limitsOn(LARGE, limits).map(([what, limit, beyond], row) => [
       what,
-      limit,
-      small[row] === limit ? limit : `**${small[row]}**`,
+      small[row] === limit ? limit : `${limit} (**${small[row]}**)`,
       beyond,
     ]),
   ];

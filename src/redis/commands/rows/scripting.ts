@@ -16,7 +16,7 @@ const writing = { takes: true, grows: false, shaped: true };
 export const scripting: readonly Row[] = [
   write('eval', run, 'Run a script', {
     ...writing,
-    remark: 'see [scripts](#scripts)',
+    remark: 'see [scripts](scripts.md)',
   }),
   write('evalsha', run, 'Run a cached script by its SHA1 digest', writing),
   read('eval_ro', look, 'Run a read-only script', { shaped: true }),

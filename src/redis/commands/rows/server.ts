@@ -31,7 +31,7 @@ export const server: readonly Row[] = [
     },
   }),
   command('server', 'config', 'Commands about settings', {
-    remark: 'see [settings of Redis](#settings-of-redis)',
+    remark: 'see [settings of Redis](configuration.md)',
     subcommands: {
       get: 'The settings that match a pattern',
       set: 'Change settings',
