@@ -1,7 +1,7 @@
 /**
  * Writes log lines to standard error: text for people, JSON for log collectors.
  *
- *    12:04:05.123 info  gateway: connected to s2
+ *    2026-03-01T12:04:05.123Z info  gateway: connected to s2
  *    {"level":"info","time":"2026-03-01T12:04:05.123Z","name":"gateway","msg":"connected to s2"}
  *
  * Lines are written synchronously, because the last lines of a process that dies matter most. This is slow, so single
@@ -56,7 +56,7 @@ function logWith(options: LogOptions, threshold: Threshold): Log {
       const who = name === undefined ? '' : `${name}: `;
       const rest = Object.entries(fields).map(([field, value]) => ` ${field}=${JSON.stringify(value)}`);
       if (format === 'json') write(`${JSON.stringify({ level, time, name, ...fields, msg })}\n`);
-      else write(`${time.slice(11, 23)} ${level.padEnd(5)} ${who}${msg}${rest.join('')}\n`);
+      else write(`${time} ${level.padEnd(5)} ${who}${msg}${rest.join('')}\n`);
     };
   return {
     debug: line('debug'),

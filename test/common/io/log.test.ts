@@ -17,7 +17,7 @@ describe('the log', () => {
   it('writes readable lines', () => {
     const [line] = lines({}, (log) => log.info('s2 declared dead: no heartbeat for a whole window'));
     expect(line).to.match(
-      /^\d\d:\d\d:\d\d\.\d{3} info {2}s2 declared dead: no heartbeat for a whole window\n$/,
+      /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z info {2}s2 declared dead: no heartbeat for a whole window\n$/,
     );
   });
 

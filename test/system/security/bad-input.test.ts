@@ -133,7 +133,7 @@ describe('bad input', function () {
     async function expectRefusal(program: Program, line: RegExp): Promise<void> {
       expect((await program.ended).status, program.tail).to.equal(1);
       expect(program.lines, program.tail).to.deep.equal([]);
-      const grave = program.errors.filter((error) => !/^[\d:.]+ info /.test(error));
+      const grave = program.errors.filter((error) => !/^\S+ info /.test(error));
       expect(grave, program.tail).to.have.length(1);
       expect(grave[0]).to.match(line);
     }
