@@ -153,5 +153,5 @@ const neverGivenOut = (
 ): readonly (readonly [Partition, Closing])[] =>
   configurations.flatMap(
     ({ epoch: number }, index) =>
-      number === 0 ? [[index as Partition, { since, reader: undefined }] as const] : [], // Indexed by partition.
+      number === 0 ? [[index as Partition, { since, reader: undefined, isPlanned: false }] as const] : [], // Indexed by partition.
   );

@@ -59,7 +59,7 @@ export function startFences(state: State, steps: readonly (Step & { kind: 'fence
     const until = after(state.now, replyTimeoutMsOf(state));
     // The partition counts as closed (not serving clients) from here on, until the owner of the new configuration
     // reports that it is serving.
-    close(state, partition);
+    close(state, partition, { isPlanned: urgency === 'balance' });
     state.serving.delete(partition);
     const isQuiesced = urgency === 'balance';
     const quiescedUntil = after(state.now, QUIESCE_FIRST_MS);

@@ -14,17 +14,23 @@ import type { Instant } from '../../common/time.ts';
 import { type Closing, configurationAt, type State } from '../state.ts';
 
 /** Marks a partition as closed, if it is not already. Call this before changing `serving`. */
-export function close(state: State, partition: Partition, since: Instant = state.now): void {
+export function close(
+  state: State,
+  partition: Partition,
+  { since = state.now, isPlanned = false }: Partial<Pick<Closing, 'since' | 'isPlanned'>> = {},
+): void {
   const { closed, serving } = state;
-  if (closed.has(partition)) return;
+  const earlier = closed.get(partition);
+  if (earlier?.isPlanned === true && !isPlanned) closed.set(partition, { ...earlier, isPlanned });
+  if (earlier !== undefined) return;
   const reader = serving.has(partition) ? configurationAt(state, partition).ownerNonce : undefined;
-  closed.set(partition, { since, reader });
+  closed.set(partition, { since, reader, isPlanned });
 }
 
 /** Closes all partitions that a dead slave owned. `since` is when it was last heard. */
 export function closeAllOf(state: State, owner: SlaveId, since: Instant): void {
   state.view.configurations.forEach(({ members }, index) => {
-    if (members[0]?.slave === owner) close(state, index as Partition, since); // Indexed by partition.
+    if (members[0]?.slave === owner) close(state, index as Partition, { since }); // Indexed by partition.
   });
 }
 

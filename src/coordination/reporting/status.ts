@@ -49,7 +49,10 @@ const MEANING: Readonly<Record<ClusterState, string>> = {
 /** The event text for a change of the cluster's health. It describes the situation at the time of the change. */
 export function newsOf({ closed, view }: State, state: ClusterState): string {
   if (state !== 'healing' || closed.size === 0) return MEANING[state];
-  return `${closed.size} of ${view.settings.partitions} partitions take no writes for now`;
+  const why = [...closed.values()].every(({ isPlanned }) => isPlanned)
+    ? 'a planned move hands them to other slaves'
+    : 'their replicas regroup, since a slave has failed or started';
+  return `${closed.size} of ${view.settings.partitions} partitions take no writes for now: ${why}`;
 }
 
 export function healthOf(state: State): ClusterState {
