@@ -76,7 +76,9 @@ export const usage = record({
   clients: count,
   /** The same as `total_commands_processed` in INFO. At a slave, it includes commands that gateways have forwarded. */
   commands: count,
-  /** Error replies to clients, by code, as in INFO errorstats. The most frequent code is first. */
+  /** The commands that clients have sent to this process. */
+  clientCommands: count,
+  /** The errors that clients got, by code, without redirects and internal retries. The most frequent code is first. */
   errors: namedCounts,
   /** Unknown commands, by lower-case name. They count as `ERR`, too. */
   unknownCommands: namedCounts,

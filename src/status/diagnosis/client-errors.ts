@@ -13,7 +13,7 @@ const FREQUENT_COUNT = 100;
 const FREQUENT_SHARE = 0.01;
 
 /** Error codes that clients expect, and handle by themselves. */
-export const ROUTINE = ['MOVED', 'ASK', 'NOSCRIPT', 'BUSYGROUP', 'NOPROTO'];
+export const ROUTINE = ['NOSCRIPT', 'BUSYGROUP', 'NOPROTO'];
 
 const LOG_IN = 'a client lacks the right password: ACL LOG and CLIENT LIST show which';
 const FAILOVER = 'piazza-client events shows when and why partitions had no owner';
@@ -43,7 +43,7 @@ const RESET = 'CONFIG RESETSTAT at each server clears the count';
 export function errorFindings({ status }: Observations): readonly Finding[] {
   const usages = processReportsOf(status).flatMap(({ usage }) => usage ?? []);
   const unknown = summed(usages.flatMap(({ unknownCommands }) => unknownCommands));
-  const commands = totalOf(usages.map(({ commands: count }) => ({ count })));
+  const commands = totalOf(usages.map(({ clientCommands: count }) => ({ count })));
   // Unknown commands have a finding of their own.
   const errors = summed([
     ...usages.flatMap((usage) => usage.errors),

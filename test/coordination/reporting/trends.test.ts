@@ -11,7 +11,7 @@ function trendBetween(before: Partial<Usage>, now: Partial<Usage>) {
   return trends.look(statusOf({ a: { usage: now } }), 2_000);
 }
 
-const errors = (count: number) => ({ errors: ['OOM', 'MOVED'].map((name) => ({ name, count })) });
+const errors = (count: number) => ({ errors: ['OOM', 'NOSCRIPT'].map((name) => ({ name, count })) });
 
 describe('the trends', () => {
   it('have no rates after one look, and nothing without reports', () => {

@@ -47,7 +47,7 @@ const harmless: Readonly<Record<string, Scene>> = {
   'ports between servers that a firewall hides from here': {
     reaches: { ...everyPort('tcp', 16_379), ...everyPort('udp', 16_379) },
   },
-  'redirections and scripts that are sent again': { a: errors('MOVED', 5_000), b: errors('NOSCRIPT', 5_000) },
+  'errors that clients handle by themselves': { a: errors('BUSYGROUP', 5_000), b: errors('NOSCRIPT', 5_000) },
   'no password on loopback': { a: guarded({ isExposed: false, needsLogin: false, isProtected: false }) },
   'a password without protected mode': { a: guarded({ isProtected: false }) },
   'a certificate with a month left': { a: expiringIn(31) },

@@ -8,6 +8,7 @@ export const USAGE: Usage = {
   guards: { isExposed: false, needsLogin: false, isProtected: true },
   clients: 2,
   commands: 9,
+  clientCommands: 9,
   errors: [{ name: 'ERR', count: 4 }],
   unknownCommands: [{ name: 'json.get', count: 3 }],
   disk: { totalBytes: 4e12, freeBytes: 3e12 },

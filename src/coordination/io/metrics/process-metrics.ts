@@ -77,7 +77,7 @@ export const processTable: Table<readonly Process[]> = {
   },
   error_replies_total: {
     kind: 'counter',
-    help: 'Error replies by code, as in INFO errorstats',
+    help: 'Errors that clients got, by code; without redirects, and without what servers and tools retry by themselves',
     read: (processes) => processes.flatMap(errorsOf),
   },
   evicted_keys_total: { kind: 'counter', help: 'Keys evicted', read: each(({ evictedKeys }) => evictedKeys) },

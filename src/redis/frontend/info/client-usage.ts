@@ -11,12 +11,16 @@ import type { CommandStats } from './command-stats.ts';
 
 export interface CountingDispatcher {
   readonly commandCount: number;
+  readonly clientCommandCount: number;
   readonly stats: CommandStats;
   readonly pause: { readonly state: PauseState };
   sessions(): Iterable<unknown>;
 }
 
-export type ClientUsage = Pick<Usage, 'clients' | 'commands' | 'errors' | 'unknownCommands' | 'pause'>;
+export type ClientUsage = Pick<
+  Usage,
+  'clients' | 'commands' | 'clientCommands' | 'errors' | 'unknownCommands' | 'pause'
+>;
 
 /**
  * Sums the statistics of the process' dispatchers. `behind` is an optional second dispatcher, which receives commands
@@ -29,6 +33,7 @@ export function clientUsageOf(dispatcher: CountingDispatcher, behind?: CountingD
   return {
     clients: [...dispatcher.sessions(), ...(behind?.sessions() ?? [])].length,
     commands: dispatcher.commandCount + (behind?.commandCount ?? 0),
+    clientCommands: dispatcher.clientCommandCount,
     errors: mostFrequent(byPublicCode(dispatcher.stats.errors)),
     unknownCommands: mostFrequent(dispatcher.stats.unknownCommands),
     ...(pause && { pause }),

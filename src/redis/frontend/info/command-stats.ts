@@ -18,6 +18,7 @@ import { type Logged, SlowLog } from './slow-log.ts';
 import type { ClientLimits } from '../../resp/client-limits.ts';
 import type { KeyCosts } from '../hot-keys/key-costs.ts';
 import type { InfoField, InfoSection } from './info.ts';
+import { isInternalError } from './internal-errors.ts';
 import { LatencyHistogram } from './latency-histogram.ts';
 import { ResetCounts } from './reset-counts.ts';
 
@@ -76,8 +77,11 @@ export class CommandStats {
   /** The latency percentiles that INFO shows; undefined if latencies are not tracked. */
   percentiles: readonly number[] | undefined;
   readonly #errors = new Map<string, number>();
-  /** The counts of errors that scripts have caught, by code. No client got them, so only INFO includes them. */
-  readonly #caught = new Map<string, number>();
+  /**
+   * The counts of errors that no client got, by code: those that scripts have caught, replies to other servers, and
+   * those of `internal-errors.ts`. Only INFO includes them.
+   */
+  readonly #internal = new Map<string, number>();
   /** The counts of errors that a user has worded. Only INFO shows them under their own codes, as in Redis. */
   readonly #ofUsers = new Map<string, number>();
   readonly #unknown = new Map<string, number>();
@@ -88,7 +92,7 @@ export class CommandStats {
   /** How many commands scripts have called since the start. */
   callsOfScripts = 0;
 
-  /** The counts of error replies, by code. Those that a user has worded are counted as `usersCodeOf` says. */
+  /** The counts of clients' errors, by code. Those that a user has worded are counted as `usersCodeOf` says. */
   get errors(): ReadonlyMap<string, number> {
     const all = new Map(this.#errors);
     for (const [code, count] of this.#ofUsers) countCode(all, usersCodeOf(code), count);
@@ -135,7 +139,7 @@ export class CommandStats {
   }
 
   addCaughtError({ text }: Failure): void {
-    countCode(this.#caught, codeOf(text));
+    countCode(this.#internal, codeOf(text));
   }
 
   /** Records that `calls` calls took `ms` in total. */
@@ -146,21 +150,22 @@ export class CommandStats {
   }
 
   /**
-   * Counts an answered command. `raw` is the reply's RESP form, if already encoded. If the reply is a server's error,
-   * returns the start of its text.
+   * Counts a client's answered command. `raw` is the reply's RESP form, if already encoded. If the reply is a server's
+   * error, returns the start of its text.
    */
   note(said: readonly Buffer[], tookMs: number, reply: Reply, raw: Buffer | undefined): string | undefined {
     const args = commandIn(said);
-    this.onReply?.(args, reply, raw);
-    const place = placeOf(args);
-    const isOfUser = reply instanceof Failure && reply.origin === 'user';
-    if (isOfUser) this.#countOfUser(place, reply);
-    const error = isOfUser ? undefined : errorIn(reply, raw);
-    if (error !== undefined && !this.#hasRun(place, args, error)) return error;
-    if (place === UNKNOWN) return error;
-    this.addCall(place);
-    this.addTime(place, tookMs);
+    const error = this.#countCall(args, tookMs, reply, raw);
+    if (error !== undefined) this.#countError(args, error);
+    else if (isOfUser(reply)) countCode(this.#ofUsers, codeOf(reply.text));
     return error;
+  }
+
+  /** Like `note`, for a command of another server. That server counts an error itself, if it passes it on. */
+  noteOfServer(said: readonly Buffer[], tookMs: number, reply: Reply, raw: Buffer | undefined): void {
+    const error = this.#countCall(commandIn(said), tookMs, reply, raw);
+    if (error !== undefined) countCode(this.#internal, codeOf(error));
+    else if (isOfUser(reply)) countCode(this.#internal, codeOf(reply.text));
   }
 
   /** Adds the command to COMMANDLOG if its request or reply is large. */
@@ -178,26 +183,33 @@ export class CommandStats {
     for (const stats of [this.#calls, this.#tookMs, this.#rejected, this.#failed]) stats.fill(0);
     this.#histograms.fill(undefined);
     this.#errors.clear();
-    this.#caught.clear();
+    this.#internal.clear();
     this.#ofUsers.clear();
     this.#unknown.clear();
   }
 
-  /** Counts an error that a user has worded. Whatever its code, the command was run. */
-  #countOfUser(place: number, { text }: Failure): void {
-    countCode(this.#ofUsers, codeOf(text));
-    if (place !== UNKNOWN) add(this.#failed, place, 1);
+  /** Counts a command as run, failed or rejected. Whatever the code of a user's error, its command was run. */
+  #countCall(args: readonly Buffer[], ms: number, reply: Reply, raw: Buffer | undefined): string | undefined {
+    this.onReply?.(args, reply, raw);
+    const place = placeOf(args);
+    const error = isOfUser(reply) ? undefined : errorIn(reply, raw);
+    if (place === UNKNOWN || (error !== undefined && !this.#hasRun(place, args, error))) return error;
+    if (isOfUser(reply)) add(this.#failed, place, 1);
+    this.addCall(place);
+    this.addTime(place, ms);
+    return error;
   }
 
-  /** Counts an error. Returns whether the command was run. */
-  #hasRun(place: number, args: readonly Buffer[], error: string): boolean {
+  #countError(args: readonly Buffer[], error: string): void {
     const code = codeOf(error);
+    if (isInternalError(args, code)) return countCode(this.#internal, code);
     countCode(this.#errors, code);
-    if (place === UNKNOWN) {
-      if (error.startsWith('ERR unknown command')) this.#countUnknown(args);
-      return false;
-    }
-    const hasRun = !NOT_RUN.has(code) && (place === PIAZZA || !(checkCommand(args) instanceof Failure));
+    if (!this.knows(args) && error.startsWith('ERR unknown command')) this.#countUnknown(args);
+  }
+
+  /** Counts a command with an error as failed or as rejected. Returns whether it was run. */
+  #hasRun(place: number, args: readonly Buffer[], error: string): boolean {
+    const hasRun = !isRejection(error) && (place === PIAZZA || !(checkCommand(args) instanceof Failure));
     add(hasRun ? this.#failed : this.#rejected, place, 1);
     return hasRun;
   }
@@ -212,7 +224,7 @@ export class CommandStats {
   /** The sections for INFO. Those with a field for each command are empty: `whole-info.ts` fills them on demand. */
   info(): readonly InfoSection[] {
     const all = new Map(this.#errors);
-    for (const [code, count] of [...this.#caught, ...this.#ofUsers]) countCode(all, code, count);
+    for (const [code, count] of [...this.#internal, ...this.#ofUsers]) countCode(all, code, count);
     const errors = [...all].sort();
     return [
       ['Stats', [['total_error_replies', errors.reduce((sum, [, count]) => sum + count, 0)]]],
@@ -256,6 +268,9 @@ function commandIn(args: readonly Buffer[]): readonly Buffer[] {
     name !== undefined && arg !== undefined && isKeyword(name, 'piazza') && isKeyword(arg, 'in');
   return isCarried && args.length > 3 ? args.slice(3) : args;
 }
+
+const isOfUser = (reply: Reply): reply is Failure & { readonly origin: 'user' } =>
+  reply instanceof Failure && reply.origin === 'user';
 
 function add(stats: Float64Array, place: number, more: number): void {
   stats[place] = (stats[place] as number) + more; // Every place is within the arrays.

@@ -14,6 +14,7 @@ describe('what clients of a process do', () => {
   const usage = () =>
     clientUsageOf({
       commandCount: 0,
+      clientCommandCount: 0,
       stats,
       sessions: () => [],
       pause: { state: { leftMs: 0, isForAll: false } },
@@ -44,5 +45,26 @@ describe('what clients of a process do', () => {
     expect(usage().errors[0]).to.deep.equal({ name: 'ERR', count: 1_000 });
     const report = { kind: 'usage', usage: { ...USAGE, ...usage() }, wallMs: 1.8e12 } as const;
     expect(decodeFromSlave(encodeControl(report))).to.deep.equal(report);
+  });
+
+  it('has no error that only a server or a tool got, while INFO has them all', () => {
+    const note = (line: string, text: string, isToServer = false) =>
+      stats[isToServer ? 'noteOfServer' : 'note'](
+        line.split(' ').map((arg) => Buffer.from(arg)),
+        0,
+        new Failure(text),
+        undefined,
+      );
+    note('SET a 1', 'TRYAGAIN later', true);
+    note('nonesuch', 'ERR unknown command', true);
+    note('GET a', 'MOVED 1 a:1');
+    note('PIAZZA GATEWAY', 'ERR this is not the slave that was meant');
+    note('PIAZZA SNAPSHOT OPEN', 'TRYAGAIN later');
+    note('PIAZZA ONCE w 1 2 INCR a', 'CLUSTERDOWN now');
+    expect(usage()).to.deep.include({ errors: [], unknownCommands: [] });
+    expect(stats.info()[0]).to.deep.equal(['Stats', [['total_error_replies', 6]]]);
+    note('SET a 1', 'TRYAGAIN later');
+    note('PIAZZA ONCE w 1 2 INCR a', 'WRONGTYPE no');
+    expect(usage().errors.map(({ name }) => name)).to.deep.equal(['TRYAGAIN', 'WRONGTYPE']);
   });
 });

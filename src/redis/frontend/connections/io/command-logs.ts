@@ -3,6 +3,7 @@ import { type Reply, replyIn } from '../../../../common/reply.ts';
 import { firstRequestIn, type WireRequest } from '../../../resp/request.ts';
 import type { ConnectionDeps } from './connection-deps.ts';
 import type { Input } from '../../../../common/wire/in-place.ts';
+import { isServer } from './client-guard.ts';
 import { MICROS, micros } from './shared.ts';
 import type { Limited } from '../../../resp/client-limits.ts';
 import type { Holder } from '../client-memory.ts';
@@ -31,9 +32,9 @@ const IN_PLACE_BYTES_MAX = 8_192;
 /** The arguments of a placeholder request, which only holds back later replies. */
 export const NO_ARGS: readonly Buffer[] = [];
 
-/** HOTKEYS counts the commands that have run. A forwarded command counts at the server of its client. */
+/** HOTKEYS counts the commands that have run. */
 const isCharged = (user: User | undefined, error: string | undefined): boolean =>
-  user !== undefined && user !== SERVER && (error === undefined || !isRejection(error));
+  user !== undefined && (error === undefined || !isRejection(error));
 
 export class CommandLogs<Client extends Logged> {
   readonly #client: Client;
@@ -57,6 +58,11 @@ export class CommandLogs<Client extends Logged> {
     const args = this.#argsOf(command, tookMs, errorIn(reply, raw) !== undefined);
     // Unknown commands are not counted before login, or anybody could fill the statistics with made-up names.
     if (user === undefined && stats?.knows(args) === false) return;
+    // The errors and the hot keys of a forwarded command count at the server of its client.
+    if (isServer(client)) {
+      stats?.noteOfServer(args, tookMs, replyIn(client.protocol, reply), raw);
+      return this.#noteIfSlow(args, tookMs);
+    }
     const error = stats?.note(args, tookMs, replyIn(client.protocol, reply), raw);
     if (stats?.keyCosts !== undefined && isCharged(user, error)) {
       const { protocol, database } = client;
