@@ -385,6 +385,50 @@ tests:
         eval_time: 5m
         exp_alerts: []
 
+  - name: PiazzaThreadSaturated names the busy slave
+    interval: 1m
+    input_series:
+      - {
+          series: 'piazza_thread_busy_seconds_total{job="piazza", instance="a:7080", slave="s1"}',
+          values: 0+20x20,
+        }
+      - {
+          series: 'piazza_thread_busy_seconds_total{job="piazza", instance="a:7080", slave="s2"}',
+          values: 0+59x20,
+        }
+      - {
+          series: 'piazza_findings{job="piazza", instance="a:7080", level="warning", check="busy"}',
+          values: 1x20,
+        }
+    alert_rule_test:
+      - alertname: PiazzaThreadSaturated
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { job: piazza, instance: 'a:7080', slave: s2, severity: warning }
+            exp_annotations:
+              summary: The thread of a:7080 (s2) is saturated
+              description: Its commands queue up. piazza-client doctor says what helps, and piazza-client hotkeys names the busiest keys.
+
+  - name: PiazzaThreadSaturated is quiet during background work
+    interval: 1m
+    input_series:
+      - {
+          series: 'piazza_thread_busy_seconds_total{job="piazza", instance="a:7080", slave="s1"}',
+          values: 0+20x20,
+        }
+      - {
+          series: 'piazza_thread_busy_seconds_total{job="piazza", instance="a:7080", slave="s2"}',
+          values: 0+59x20,
+        }
+      - {
+          series: 'piazza_findings{job="piazza", instance="a:7080", level="warning", check="busy"}',
+          values: 0x20,
+        }
+    alert_rule_test:
+      - alertname: PiazzaThreadSaturated
+        eval_time: 15m
+        exp_alerts: []
+
   - name: PiazzaMemoryHigh fires
     interval: 1m
     input_series:

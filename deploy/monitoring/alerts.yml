@@ -142,6 +142,15 @@ groups:
           summary: '{{ $labels.instance }}{{ with $labels.slave }} ({{ . }}){{ end }} uses more than 90% of its memory limit'
           description: Raise the limit, or look in CLIENT LIST for clients that do not read their replies.
 
+      # The finding leaves out a start, the copying of replicas and the building of indexes.
+      - alert: PiazzaThreadSaturated
+        expr: rate(piazza_thread_busy_seconds_total[5m]) > 0.9 and on (namespace, job) piazza_findings{level="warning", check="busy"} > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The thread of {{ $labels.instance }}{{ with $labels.slave }} ({{ . }}){{ end }} is saturated
+          description: Its commands queue up. piazza-client doctor says what helps, and piazza-client hotkeys names the busiest keys.
+
       - alert: PiazzaWritesSlow
         expr: histogram_quantile(0.9, rate(piazza_write_duration_seconds_bucket[5m])) > 0.5 and rate(piazza_write_duration_seconds_count[5m]) > 0.1
         for: 10m

@@ -1,5 +1,6 @@
 /** The statistics that each process reports every few seconds. They are only shown to operators, never acted on. */
 import { histogram } from './value-shapes.ts';
+import { PORT_MAX } from '../address.ts';
 import type { Space } from '../disk-space.ts';
 import { DATABASES_MAX } from '../ids.ts';
 import { NAME_TROUBLES } from '../dns-cache.ts';
@@ -16,6 +17,7 @@ import {
   type TypeOf,
 } from '../wire/shape.ts';
 import { roundUsage, sealUsage, transactionCounts } from './round-usage.ts';
+import { threadUsage } from './thread-usage.ts';
 
 export const USAGE_EVERY_MS = 2_000;
 
@@ -25,6 +27,9 @@ export const USAGE_AGE_MS_MAX = 5 * USAGE_EVERY_MS;
 /** The maximum length of each list of error codes, commands or hosts. The most frequent entries are reported. */
 export const NAMES_MAX = 32;
 export const NAME_LENGTH_MAX = 64;
+
+/** A bound on the number of built-in commands and subcommands. */
+const COMMANDS_MAX = 2_048;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const bytes = number(0, Number.MAX_VALUE);
@@ -65,7 +70,7 @@ export type TroubledName = TypeOf<typeof troubledName>;
 const expiringKeys = record({ database: count, keys: count, meanTtlMs: number(0, Number.MAX_VALUE) });
 export type ExpiringKeys = TypeOf<typeof expiringKeys>;
 
-/** A process's statistics. Counters run from its start; CONFIG RESETSTAT resets `errors` and `unknownCommands`. */
+/** A process's statistics. Counters run from its start; CONFIG RESETSTAT resets `calls`, `errors` and `unknownCommands`. */
 export const usage = record({
   /** Resident memory; on Linux without the mapped pages of files. */
   memoryBytes: bytes,
@@ -82,6 +87,13 @@ export const usage = record({
   errors: namedCounts,
   /** Unknown commands, by lower-case name. They count as `ERR`, too. */
   unknownCommands: namedCounts,
+  /** The calls of each built-in command that has any, as in INFO commandstats at the process's port for clients. */
+  calls: optional(list(namedCount, COMMANDS_MAX)),
+  /** The time from arrival to reply, for a sample of the reads at that port. */
+  readDurations: optional(histogram),
+  thread: optional(threadUsage),
+  /** The port for clients of a coordination server's gateway. A slave's is part of its address. */
+  gatewayPort: optional(integer(0, PORT_MAX)),
   /** Left out unless CLIENT PAUSE is in force. */
   pause: optional(pauseState),
   guards,

@@ -18,3 +18,6 @@ export function durationText(ms: number): string {
   if (seconds < 3_600) return `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
   return `${Math.floor(seconds / 3_600)} h ${Math.floor((seconds % 3_600) / 60)} min`;
 }
+
+/** A share from 0 to 1, in whole percent. */
+export const percentText = (share: number): string => `${Math.round(100 * share)}%`;

@@ -4,6 +4,7 @@ import type { DnsCacheFile } from '../../common/io/dns-cache-file.ts';
 import type { Log } from '../../common/io/log.ts';
 import { counted } from '../../common/text/amounts.ts';
 import { resourcesOf } from '../../common/io/resources.ts';
+import { ThreadMeter } from '../../common/io/thread-meter.ts';
 import { type Usage, USAGE_EVERY_MS, type UsageReport } from '../../common/message/usage.ts';
 import type { DurableStore } from '../../storage/io/durable-store.ts';
 import { after, LONG_AGO } from '../../common/time.ts';
@@ -27,6 +28,7 @@ interface Sources {
 export class UsageMeter {
   readonly #sources: Sources;
   readonly #fsync = new RecentMean(now());
+  readonly #thread = new ThreadMeter();
   #reportedAt = LONG_AGO;
   #resyncs = { partial: 0, full: 0 };
 
@@ -47,6 +49,7 @@ export class UsageMeter {
     const usage = {
       ...clients.usage,
       ...clients.commands.rounds.usage,
+      thread: this.#thread.usage,
       guards: clients.guards,
       dns: names.troubles,
       expiredKeys,

@@ -21,6 +21,7 @@ import type { Observations } from './observations.ts';
 import { partitionFindings } from './partitions.ts';
 import { quorumFindings } from './quorum.ts';
 import { resourceFindings } from './resources.ts';
+import { saturationFindings } from './saturation.ts';
 import { zoneFindings } from './zones.ts';
 import { sicknessFindings } from './sickness.ts';
 import { roundFindings } from './rounds.ts';
@@ -50,6 +51,7 @@ const withLeader = (networkFindings: FindingsOf): readonly FindingsOf[] => [
   networkFindings,
   dnsFindings,
   resourceFindings,
+  saturationFindings,
   indexFindings,
   roundFindings,
   archiveFindings,

@@ -26,6 +26,7 @@ export const checks = [
   'disk',
   'damage',
   'fsync',
+  'busy',
   'memory',
   'maxmemory',
   'indexes',

@@ -2,22 +2,24 @@
  * The tables of the status. A cluster that acts as a single Redis gets a table of machines. Any other cluster gets a
  * table of slaves, and a table of the machines that they run on.
  *
- *     MACHINE        ROLE    KEYS  CLIENTS  MEMORY    DISK FREE
- *     10.0.0.1:6379  master  1234  12       81.0 MiB  40.2 GiB
+ *     MACHINE        ROLE    KEYS  CLIENTS  BUSY  MEMORY    DISK FREE
+ *     10.0.0.1:6379  master  1234  12       35%   81.0 MiB  40.2 GiB
  *
- *     SLAVE  STATE  ADDRESS         PID   OWN         KEYS  PREVIOUS  KEYS
- *     s1     alive  127.0.0.1:7001  4242  86 (33.6%)  1234  84        1199
+ *     SLAVE  STATE  ADDRESS         PID   OWN         KEYS  PREVIOUS  KEYS  BUSY
+ *     s1     alive  127.0.0.1:7001  4242  86 (33.6%)  1234  84        1199  35%
  */
 import { hasCounted, isLed, isOneRedis, type Role, roleOf } from '../diagnosis/machines.ts';
 import type {
   MachineStatus,
   ServerState,
+  ServerStatus,
   SlaveState,
   SlaveStatus,
   Status,
 } from '../../common/message/admin.ts';
 import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
-import { bytesText, counted } from '../../common/text/amounts.ts';
+import type { Usage } from '../../common/message/usage.ts';
+import { bytesText, counted, percentText } from '../../common/text/amounts.ts';
 import { zonesIn } from './machines-text.ts';
 import type { Color, Paint } from './paint.ts';
 import { columns } from './table.ts';
@@ -77,6 +79,12 @@ const painted = (word: keyof typeof COLORS, paint: Paint): string => paint(word,
 const stateOf = ({ state }: SlaveStatus, status: Status): SlaveState | 'unknown' =>
   isLed(status) ? state : 'unknown';
 
+/** The part of the last seconds in which a process's thread was not idle. */
+function busyText(usage: Usage | undefined): string | undefined {
+  const load = usage?.thread?.recent;
+  return load && percentText(load.busy);
+}
+
 function roleTable(status: Status, paint: Paint): string {
   const keysOf = ({ slave }: ProcessReport): number | undefined =>
     slave && hasCounted(slave, status) ? slave.own.keys + slave.previous.keys : undefined;
@@ -93,6 +101,7 @@ function roleTable(status: Status, paint: Paint): string {
     isMixed(status) && ['VERSION', ({ version }) => version],
     ['KEYS', keysOf],
     ['CLIENTS', ({ usage }) => usage?.clients],
+    ['BUSY', ({ usage }) => busyText(usage)],
     ['MEMORY', ({ usage }) => usage && bytesText(usage.memoryBytes)],
     ['DISK FREE', ({ usage }) => usage?.disk && bytesText(usage.disk.freeBytes)],
     ['', (report) => (isLed(status) ? notesOf(report).join(', ') : '')],
@@ -118,6 +127,7 @@ function slaveTable(status: Status, paint: Paint): string {
     ['KEYS', (slave) => (hasCounted(slave, status) ? slave.own.keys : undefined)],
     ['PREVIOUS', ({ previous }) => previous.partitions],
     ['KEYS', (slave) => (hasCounted(slave, status) ? slave.previous.keys : undefined)],
+    ['BUSY', ({ usage }) => busyText(usage)],
     ['', (slave) => notesOf(slave).join(', ')],
   ]);
 }
@@ -135,13 +145,17 @@ function placeTable(status: Status, paint: Paint): string {
     slaves.flatMap((id) => byId.get(id) ?? []);
   const cellOf = (items: readonly string[]): string | undefined => items.join(', ') || undefined;
   const slaveText = (slave: SlaveStatus): string => `${slave.id} ${painted(stateOf(slave, status), paint)}`;
+  const serverText = ({ state, usage }: ServerStatus): string => {
+    const busy = busyText(usage);
+    return `${painted(state, paint)}${busy === undefined ? '' : ` (${busy} busy)`}`;
+  };
   return tableOf(status.machines, [
     ['MACHINE', ({ address }) => address],
     zonesIn(status).length > 0 && [
       'ZONE',
       (one) => cellOf(zonesIn({ slaves: slavesAt(one), machines: [one] })),
     ],
-    ['COORDINATION', ({ servers }) => cellOf(servers.map(({ state }) => painted(state, paint)))],
+    ['COORDINATION', ({ servers }) => cellOf(servers.map(serverText))],
     ['SLAVES', (one) => cellOf(slavesAt(one).map(slaveText))],
   ]);
 }

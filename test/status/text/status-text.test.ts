@@ -29,7 +29,7 @@ describe('the status page', () => {
     const why = phrase`${namedSlave('c-6379')} is suspect${variants(' (down: coordination server b:16379)', '')}`;
     const safety = { isSafe: false, why: ringText(why), parts: partsOf(why) };
     expect(pageOf(statusOf({ b: DOWN, status: { safety } })))
-      .to.match(/^a:6379 +master +5 +3 .* leader\nb:6379 +down +- +- +- +-\nc:6379 +replica +5 /m)
+      .to.match(/^a:6379 +master +5 +3 .* leader\nb:6379 +down +- +- +- +- +-\nc:6379 +replica +5 /m)
       .and.contain('\nnot safe to lose a machine: c:6379 is suspect\n')
       .and.not.match(/-6379|16379|slave|partition/i);
   });
@@ -42,16 +42,18 @@ describe('the status page', () => {
   });
 
   it('has no keys of a slave that has not reported', () => {
-    expect(pageOf(unreported)).to.match(/^s1 .*\(50\.0%\) +- +128 +-$/m);
+    expect(pageOf(unreported)).to.match(/^s1 .*\(50\.0%\) +- +128 +- +-$/m);
   });
 
   it('has a line for each slave', () => {
-    expect(pageOf(status)).to.match(/^s1 +alive +127\.0\.0\.1:7001 +4242 +128 \(50\.0%\) +1234 +128 +1199$/m);
+    expect(pageOf(status)).to.match(
+      /^s1 +alive +127\.0\.0\.1:7001 +4242 +128 \(50\.0%\) +1234 +128 +1199 +-$/m,
+    );
   });
 
   it('says of a slave that drains how much is left', () => {
     const slaves = status.slaves.map((slave) => ({ ...slave, state: 'draining' }) as const);
-    expect(pageOf({ ...status, slaves })).to.match(/1199 +256 partitions to move$/m);
+    expect(pageOf({ ...status, slaves })).to.match(/1199 +- +256 partitions to move$/m);
   });
 
   it('names the zone of each machine, and says whether one may be lost', () => {

@@ -134,6 +134,7 @@ describe('three machines that Prometheus watches', function () {
     // Only a cluster with an archiver has its metrics.
     const { cluster } = JSON.parse(String(await redis.call('PIAZZA', 'ARCHIVE', 'VIEW')));
     await redis.call('PIAZZA', 'ARCHIVE', 'REPORT', JSON.stringify({ cluster, upTo: Date.now() }));
+    await redis.pipeline(Array.from({ length: KEYS }, (_, at) => ['get', `key:${at}`])).exec();
     for (const query of [...alerts, ...grafanaQueries])
       await until(query, async () => (await valuesOf(query)).some(Number.isFinite));
   });

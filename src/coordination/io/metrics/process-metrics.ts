@@ -29,6 +29,9 @@ function errorsOf({ slave, usage }: Process): readonly Series[] {
   return Array.from(counts, ([code, count]) => [{ slave, code }, count]);
 }
 
+const callsOf = ({ slave, usage: { calls = [] } }: Process): readonly Series[] =>
+  calls.map(({ name, count }) => [{ slave, command: name }, count]);
+
 function slowestRoundOf({ slave, usage }: Process): readonly Series[] {
   const slowest = usage.rounds?.slowest;
   return slowest === undefined ? [] : [[{ slave, cause: causeOf(slowest) }, slowest.ms / 1_000]];
@@ -39,6 +42,26 @@ export const processTable: Table<readonly Process[]> = {
     kind: 'gauge',
     help: 'Always 1; the label has the version of Piazza',
     read: (processes) => processes.map(({ slave, version }) => [{ slave, version }, 1]),
+  },
+  cpu_seconds_total: {
+    kind: 'counter',
+    help: 'Processor time of the process, in all its threads',
+    read: each(({ thread }) => thread && thread.processMs / 1_000),
+  },
+  thread_cpu_seconds_total: {
+    kind: 'counter',
+    help: 'Processor time of the one thread that runs commands',
+    read: each(({ thread }) => thread && thread.processorMs / 1_000),
+  },
+  thread_busy_seconds_total: {
+    kind: 'counter',
+    help: 'Time in which the thread that runs commands was not idle; a rate of 1 means that it is saturated',
+    read: each(({ thread }) => thread && thread.busyMs / 1_000),
+  },
+  event_loop_delay_seconds: {
+    kind: 'histogram',
+    help: 'How late the thread that runs commands comes to a timer; sampled four times a second',
+    read: each(({ thread }) => thread?.delays),
   },
   memory_bytes: {
     kind: 'gauge',
@@ -74,6 +97,11 @@ export const processTable: Table<readonly Process[]> = {
     kind: 'counter',
     help: 'Commands processed, including those that other servers forwarded',
     read: each(({ commands }) => commands),
+  },
+  command_calls_total: {
+    kind: 'counter',
+    help: 'Calls by command, as in INFO commandstats; a slave-server includes those that gateways forwarded',
+    read: (processes) => processes.flatMap(callsOf),
   },
   error_replies_total: {
     kind: 'counter',
@@ -135,6 +163,11 @@ export const processTable: Table<readonly Process[]> = {
     kind: 'gauge',
     help: 'Age of the oldest seal that has lasted for a second; 0 if there is none',
     read: each(({ seals }) => seals && seals.oldestMs / 1_000),
+  },
+  read_duration_seconds: {
+    kind: 'histogram',
+    help: 'Latency of reads at this gateway or slave, from arrival to reply; one in 17 is sampled',
+    read: each(({ readDurations }) => readDurations),
   },
   write_duration_seconds: {
     kind: 'histogram',

@@ -72,8 +72,19 @@ async function watchProcess(): Promise<PromClient.Registry> {
   ) as typeof PromClient;
   const register = new Registry();
   collectDefaultMetrics({ register, prefix: PREFIX });
+  addEarlierProcessorTime(register);
   for (let turn = 0; turn < FIRST_TURNS; turn += 1) await pause(MEASURED_EVERY_MS);
   return register;
+}
+
+/** prom-client counts processor time only from when its metrics are started. */
+function addEarlierProcessorTime(register: PromClient.Registry): void {
+  const { user, system } = process.cpuUsage();
+  for (const [name, micros] of Object.entries({ cpu_user: user, cpu_system: system, cpu: user + system })) {
+    // These three default metrics are counters.
+    const counter = register.getSingleMetric(`${PREFIX}process_${name}_seconds_total`) as PromClient.Counter;
+    counter.inc(micros / 1e6);
+  }
 }
 
 /**

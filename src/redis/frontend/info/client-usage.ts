@@ -11,7 +11,6 @@ import type { CommandStats } from './command-stats.ts';
 
 export interface CountingDispatcher {
   readonly commandCount: number;
-  readonly clientCommandCount: number;
   readonly stats: CommandStats;
   readonly pause: { readonly state: PauseState };
   sessions(): Iterable<unknown>;
@@ -19,7 +18,14 @@ export interface CountingDispatcher {
 
 export type ClientUsage = Pick<
   Usage,
-  'clients' | 'commands' | 'clientCommands' | 'errors' | 'unknownCommands' | 'pause'
+  | 'clients'
+  | 'commands'
+  | 'clientCommands'
+  | 'calls'
+  | 'readDurations'
+  | 'errors'
+  | 'unknownCommands'
+  | 'pause'
 >;
 
 /**
@@ -33,7 +39,9 @@ export function clientUsageOf(dispatcher: CountingDispatcher, behind?: CountingD
   return {
     clients: [...dispatcher.sessions(), ...(behind?.sessions() ?? [])].length,
     commands: dispatcher.commandCount + (behind?.commandCount ?? 0),
-    clientCommands: dispatcher.clientCommandCount,
+    clientCommands: dispatcher.stats.commandsOfClients,
+    calls: dispatcher.stats.calls,
+    readDurations: dispatcher.stats.readDurations,
     errors: mostFrequent(byPublicCode(dispatcher.stats.errors)),
     unknownCommands: mostFrequent(dispatcher.stats.unknownCommands),
     ...(pause && { pause }),

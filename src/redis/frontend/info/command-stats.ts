@@ -12,7 +12,8 @@ import { checkCommand } from '../../commands/check.ts';
 import { commandOf, commands, type CommandSpec, subcommandOf } from '../../commands/registry.ts';
 import { isKeyword } from '../../resp/parse/keyword.ts';
 import { faults } from '../../../common/fault.ts';
-import { NAMES_MAX } from '../../../common/message/usage.ts';
+import { emptyHistogram, observe } from '../../../common/histogram.ts';
+import { type NamedCount, NAMES_MAX } from '../../../common/message/usage.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { type Logged, SlowLog } from './slow-log.ts';
 import type { ClientLimits } from '../../resp/client-limits.ts';
@@ -30,6 +31,13 @@ const placeOfSubcommand: ReadonlyMap<CommandSpec, number> = new Map(
 const names: readonly string[] = [...commands, ...subcommands].map(({ name }) => name).concat('piazza');
 const PIAZZA = names.length - 1;
 const UNKNOWN = -1;
+
+const IS_READ: readonly boolean[] = [...commands, ...subcommands]
+  .map(({ kind }) => kind === 'read')
+  .concat(false);
+
+/** One in this many reads is a sample of their latency. A prime does not fall in step with a client's pattern. */
+const READS_PER_SAMPLE = 17;
 
 /** The place of a command in the arrays. */
 export function placeOf([name, arg]: readonly Buffer[]): number {
@@ -69,6 +77,9 @@ export class CommandStats {
   readonly counts = new ResetCounts();
   readonly largeRequests = new SlowLog();
   readonly largeReplies = new SlowLog();
+  /** The sampled latencies of reads since the start, without those of scripts. */
+  readonly readDurations = emptyHistogram();
+  #readsUntilSample = 0;
   readonly #calls = new Float64Array(names.length);
   readonly #tookMs = new Float64Array(names.length);
   readonly #rejected = new Float64Array(names.length);
@@ -91,6 +102,8 @@ export class CommandStats {
   keyCosts: KeyCosts | undefined;
   /** How many commands scripts have called since the start. */
   callsOfScripts = 0;
+  /** How many commands have come from clients since the start, and not from other servers. */
+  commandsOfClients = 0;
 
   /** The counts of clients' errors, by code. Those that a user has worded are counted as `usersCodeOf` says. */
   get errors(): ReadonlyMap<string, number> {
@@ -102,6 +115,13 @@ export class CommandStats {
   /** The counts of unknown commands, by name. */
   get unknownCommands(): ReadonlyMap<string, number> {
     return this.#unknown;
+  }
+
+  /** The number of calls of each command that has any. */
+  get calls(): readonly NamedCount[] {
+    const called: NamedCount[] = [];
+    this.#calls.forEach((count, place) => count > 0 && called.push({ name: names[place] ?? '', count }));
+    return called;
   }
 
   /** The latency histogram of each command that has been called. */
@@ -147,6 +167,17 @@ export class CommandStats {
     add(this.#tookMs, place, ms);
     if (this.percentiles !== undefined)
       (this.#histograms[place] ??= new LatencyHistogram()).add(ms / calls, calls);
+  }
+
+  /** Takes a sample of the latency if one is due, after `calls` commands that took `ms` in total. */
+  sampleIfRead(place: number, ms: number, calls = 1): void {
+    if (IS_READ[place] !== true) return;
+    for (
+      this.#readsUntilSample -= calls;
+      this.#readsUntilSample < 0;
+      this.#readsUntilSample += READS_PER_SAMPLE
+    )
+      observe(this.readDurations, ms / calls);
   }
 
   /**
@@ -197,6 +228,7 @@ export class CommandStats {
     if (isOfUser(reply)) add(this.#failed, place, 1);
     this.addCall(place);
     this.addTime(place, ms);
+    this.sampleIfRead(place, ms);
     return error;
   }
 

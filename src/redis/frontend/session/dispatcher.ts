@@ -102,8 +102,6 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   readonly #search: StepwiseSearch<C>;
   readonly #unknown: UnknownCommands<C>;
   #commands = 0;
-  /** How many of the commands have come from clients, and not from other servers. */
-  clientCommandCount = 0;
 
   constructor(role: RoleCommands<C>, options: DispatcherOptions) {
     const { version, configuration, clock, random, accounts, dataset, scripts } = options;
@@ -286,7 +284,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     for (const request of requests) {
       if (this.#cooldownQueue.holds(client.connection, request)) break;
       this.#commands += 1;
-      if (!client.isServer) this.clientCommandCount += 1;
+      if (!client.isServer) this.stats.commandsOfClients += 1;
       const real = names.areReal ? request : realRequestOf(client, request, names);
       if (real instanceof Failure) refuse(client, real);
       else this.#receive(client, real);
@@ -317,7 +315,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   /** Counts reads of this client that were answered without the dispatcher. */
   passed({ connection, isServer }: C, count: number, lastCommand: string): void {
     this.#commands += count;
-    if (!isServer) this.clientCommandCount += count;
+    if (!isServer) this.stats.commandsOfClients += count;
     connection.lastCommand = lastCommand;
   }
 

@@ -119,6 +119,7 @@ export class PlainReads {
     if (now >= this.#until || !this.#host.isAwake()) return 0;
     // Charge the whole time to the last command, since pipelined commands are usually of one kind.
     this.#stats.addTime(this.#last, now - this.#now, count);
+    this.#stats.sampleIfRead(this.#last, now - this.#now, count);
     input.at = end;
     output.at = this.#at;
     return count;

@@ -42,8 +42,10 @@ describe('metrics', () => {
   });
 
   it('of the process come along', async () => {
+    const { user, system } = process.cpuUsage();
     const fresh = await createMetrics(async () => '').text();
-    expect(fresh).to.include('piazza_process_cpu_seconds_total');
+    const seconds = Number(/^piazza_process_cpu_seconds_total (\S+)$/m.exec(fresh)?.[1]);
+    expect(seconds, 'counted from the start').to.be.at.least((user + system) / 1e6);
     for (const what of ['handles', 'requests', 'resources'])
       expect(fresh).to.match(
         new RegExp(`^# TYPE (piazza_nodejs_active_${what}_total) gauge\\n\\1 \\d+$`, 'm'),

@@ -3,10 +3,11 @@ import { expect } from 'chai';
 
 import { decodeFromSlave, encodeControl } from '../../../../src/common/message/control-codec.ts';
 import { NAMES_MAX } from '../../../../src/common/message/usage.ts';
-import { Failure } from '../../../../src/common/reply.ts';
+import { Failure, OK } from '../../../../src/common/reply.ts';
+import { commands } from '../../../../src/redis/commands/registry.ts';
 import { unknownCommand } from '../../../../src/redis/commands/unknown.ts';
 import { clientUsageOf } from '../../../../src/redis/frontend/info/client-usage.ts';
-import { CommandStats } from '../../../../src/redis/frontend/info/command-stats.ts';
+import { CommandStats, placeOf } from '../../../../src/redis/frontend/info/command-stats.ts';
 import { USAGE } from '../../../support/fakes/usage.ts';
 
 describe('what clients of a process do', () => {
@@ -14,7 +15,6 @@ describe('what clients of a process do', () => {
   const usage = () =>
     clientUsageOf({
       commandCount: 0,
-      clientCommandCount: 0,
       stats,
       sessions: () => [],
       pause: { state: { leftMs: 0, isForAll: false } },
@@ -66,5 +66,31 @@ describe('what clients of a process do', () => {
     note('SET a 1', 'TRYAGAIN later');
     note('PIAZZA ONCE w 1 2 INCR a', 'WRONGTYPE no');
     expect(usage().errors.map(({ name }) => name)).to.deep.equal(['TRYAGAIN', 'WRONGTYPE']);
+  });
+
+  it('has the calls of every built-in command in a valid report, and no made-up name', () => {
+    for (const { name, subcommands = [] } of commands)
+      for (const one of [name, ...subcommands.map((subcommand) => subcommand.name)])
+        stats.note(
+          one.split('|').map((arg) => Buffer.from(arg)),
+          1,
+          OK,
+          undefined,
+        );
+    refuse('nonesuch');
+    expect(usage().calls).to.deep.include({ name: 'client|list', count: 1 });
+    expect(usage().calls.map(({ name }) => name)).not.to.include('nonesuch');
+    const report = { kind: 'usage', usage: { ...USAGE, ...usage() }, wallMs: 1.8e12 } as const;
+    expect(decodeFromSlave(encodeControl(report))).to.deep.equal(report);
+  });
+
+  it('has the latency of one read in 17, alone or in a group, and of no write', () => {
+    const [get, set] = [[Buffer.from('get')], [Buffer.from('set')]];
+    for (let count = 0; count < 34; count += 1) {
+      stats.note(get, 2, OK, undefined);
+      stats.note(set, 100, OK, undefined);
+    }
+    stats.sampleIfRead(placeOf(get), 51, 51);
+    expect(usage().readDurations.sumMs).to.equal(2 * 2 + 3 * 1);
   });
 });
