@@ -1,7 +1,7 @@
 /** Sorts the commands in the help by task. yargs can group only options. */
 
 const TASKS: readonly (readonly [heading: string, names: readonly string[]])[] = [
-  ['Find out what is wrong', ['status', 'doctor', 'events', 'trace']],
+  ['Find out what is wrong', ['status', 'doctor', 'events', 'trace', 'hotkeys']],
   ['Read and write keys', ['get', 'put', 'delete']],
   ['Back up and restore', ['backup', 'restore', 'export', 'import']],
   ['Move from or to Redis', ['move-in', 'move-out', 'compare']],

@@ -3,11 +3,15 @@
  * surrounding whitespace.
  */
 import { RefusedError } from '../client/errors.ts';
+import type { Context } from '../transfer/context.ts';
 import type { Settings } from './settings.ts';
 import type { Cluster, World } from './world.ts';
 
 /** Lazy, so that connecting counts towards the timeout of a command instead of having one of its own. */
-export async function clusterOf(settings: Settings, world: World): Promise<Cluster> {
+export async function clusterOf(
+  settings: Context['target'] & Partial<Pick<Settings, 'spacedPassword'>>,
+  world: World,
+): Promise<Cluster> {
   const cluster = await world.connect({ ...settings, lazy: true });
   const { spacedPassword, timeoutMs } = settings;
   if (spacedPassword === undefined) return cluster;

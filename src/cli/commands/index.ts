@@ -12,6 +12,7 @@ import { forfeit } from './forfeit.ts';
 import { rescue } from './rescue.ts';
 import { forget } from './forget.ts';
 import { get } from './get.ts';
+import { hotKeys } from './hot-keys.ts';
 import { importFile } from './import.ts';
 import { keyrange, keyrangeRead } from './keyrange.ts';
 import { moveIn } from './moving/move-in.ts';
@@ -44,6 +45,7 @@ export const commands: readonly Command[] = [
   compare,
   events,
   trace,
+  hotKeys,
   drain,
   forget,
   veto,
@@ -72,6 +74,7 @@ export const commandNames: readonly string[] = [
   'compare',
   'events',
   'trace',
+  'hotkeys',
   'drain',
   'forget',
   'veto',
