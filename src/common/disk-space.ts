@@ -24,3 +24,11 @@ export const spaceOf = ({ blocks, bavail, bsize, frsize = bsize }: FileSystemSta
   totalBytes: blocks * frsize,
   freeBytes: bavail * frsize,
 });
+
+const RESERVE_SHARE = 0.01;
+const RESERVE_BYTES_MIN = 128 * 2 ** 20;
+const RESERVE_BYTES_MAX = 2 ** 30;
+
+/** The free space below which a slave refuses writes (`slave/io/disk-space.ts`). */
+export const reserveOf = (diskBytes: number): number =>
+  Math.min(RESERVE_BYTES_MAX, Math.max(RESERVE_BYTES_MIN, Math.floor(diskBytes * RESERVE_SHARE)));

@@ -2,9 +2,13 @@
 import { openMemoryAccount } from '../common/memory/io/process-memory.ts';
 import { loadConfig } from '../common/config/io/command-line.ts';
 import { tuneCollector } from '../common/io/garbage.ts';
+import { withLocalSecret } from '../common/io/local-secret.ts';
 import { createLog } from '../common/io/log.ts';
 import { hideSecretArguments, runProgram } from '../common/io/process.ts';
+import { handoverMsOf } from './children/io/own-slaves.ts';
+import { prepareSecret } from './children/io/slave-folders.ts';
 import { startCoordinationServer } from './io/coordination-server.ts';
+import { refuseListedGateway } from './io/own-address.ts';
 
 const name = 'coordination-server';
 const config = loadConfig(name, process.argv.slice(2), process.env);
@@ -16,5 +20,10 @@ tuneCollector();
 runProgram({
   name,
   log,
-  start: (ending) => startCoordinationServer(config, { log, ending }),
+  stopMs: handoverMsOf(config),
+  start: async (ending) => {
+    refuseListedGateway(config);
+    prepareSecret(config);
+    return startCoordinationServer(withLocalSecret(config), { log, ending });
+  },
 });

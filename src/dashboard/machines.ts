@@ -21,6 +21,7 @@ export function keysByDatabase(slaves: readonly SlaveStatus[]): ReadonlyMap<numb
 export const SERVER_ROLES: Readonly<Record<ServerState, string>> = {
   leads: 'leader',
   standby: 'standby',
+  gateway: 'gateway',
   down: 'down',
 };
 

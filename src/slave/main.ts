@@ -4,6 +4,7 @@ import { packageVersion } from '../common/io/version.ts';
 
 import { loadConfig } from '../common/config/io/command-line.ts';
 import { stopMsOf } from '../common/config/slave-settings.ts';
+import { withLocalSecret } from '../common/io/local-secret.ts';
 import { createLog, writeAll } from '../common/io/log.ts';
 import { runProgram } from '../common/io/process.ts';
 import { unreachableComplaint } from './io/own-address.ts';
@@ -24,7 +25,8 @@ async function main(argv: readonly string[]): Promise<void> {
     name: 'slave-server',
     log,
     stopMs: stopMsOf(config),
-    start: (ending) => startSlave({ config, version: packageVersion(), log, ending }),
+    start: async (ending) =>
+      startSlave({ config: withLocalSecret(config), version: packageVersion(), log, ending }),
   });
 }
 

@@ -13,7 +13,7 @@ const SETTINGS = {
   minCopies: 1,
   replicas: 2,
   withSlaves: 0,
-  gatewayMode: 'cluster',
+  gatewayOnly: 'no',
   port: 1,
   peerPort: 2,
   httpPort: 3,

@@ -9,8 +9,8 @@ export const childrenSettings = {
     preset: 0,
     min: 0,
     max: 64,
-    what: 'also start this many slaves on this machine, named s1, s2, … on the next ports; they stop with this program',
-    why: 'For development and tests.',
+    what: 'also start this many slaves on this machine, on the next ports; they stop with this program',
+    why: 'They are named s1, s2, …, or by their addresses if there are other coordination servers. A slave uses about one core.',
   },
   slavePorts: {
     kind: 'text',

@@ -11,12 +11,23 @@ import { traits } from '../replication.ts';
 import type { CoordinationConfig, SlaveConfig } from './schema.ts';
 import { portsOf } from './value.ts';
 import { NO_PATTERN } from './division-settings.ts';
+import { listsOtherServers } from './voter-settings.ts';
 
 interface Relation<Config> {
   readonly kind: 'complaint' | 'warning';
   readonly holds: (config: Config) => boolean;
   readonly otherwise: (config: Config, hostOption: string) => string;
 }
+
+/** Whether this server runs a whole ring for this machine alone, and so can make the ring's secret itself. */
+export const makesLocalSecret = (config: CoordinationConfig): boolean =>
+  config.withSlaves > 0 && isLoopback(config.host) && !listsOtherServers(config);
+
+const hasSecret = (config: CoordinationConfig | SlaveConfig): boolean =>
+  config.secretFile !== undefined || ('withSlaves' in config && makesLocalSecret(config));
+
+const namesUsers = ({ password, passwordFile, usersFile }: CoordinationConfig): boolean =>
+  (password ?? passwordFile ?? usersFile) !== undefined;
 
 /** A server that other hosts can reach needs a cluster secret, because any server that joins receives the data. */
 const mustHaveSecret: Relation<CoordinationConfig | SlaveConfig> = {
@@ -43,7 +54,7 @@ const tlsRelations: readonly Relation<CoordinationConfig | SlaveConfig>[] = [
   },
   {
     kind: 'complaint',
-    holds: ({ tlsCert, secretFile }) => tlsCert === undefined || secretFile !== undefined,
+    holds: (config) => config.tlsCert === undefined || hasSecret(config),
     otherwise: () =>
       '--tls-cert needs --secret-file, or the same data would travel between servers in plain text: ' +
       'run "(umask 077; openssl rand -base64 32 > secret)", and start all servers with a copy of it and --secret-file secret',
@@ -77,8 +88,7 @@ const coordinationRelations: readonly Relation<CoordinationConfig>[] = [
   ...tlsRelations,
   {
     kind: 'complaint',
-    holds: ({ password, passwordFile, usersFile, secretFile }) =>
-      secretFile !== undefined || (password ?? passwordFile ?? usersFile) === undefined,
+    holds: (config) => hasSecret(config) || !namesUsers(config),
     otherwise: () =>
       'passwords protect nothing as long as anybody can pass for a server of the cluster: ' +
       'give all servers the same --secret-file as well ("openssl rand -base64 32" makes a secret)',
@@ -131,9 +141,15 @@ const coordinationRelations: readonly Relation<CoordinationConfig>[] = [
   },
   {
     kind: 'complaint',
-    holds: ({ gatewayMode, partitions }) => gatewayMode === 'cluster' || partitions === 1,
+    holds: ({ gatewayOnly, coordination }) => gatewayOnly === 'no' || coordination.length > 0,
     otherwise: () =>
-      '--gateway-mode standalone needs --partitions 1: one Redis allows any combination of keys in a command',
+      '--gateway-only needs the coordination servers of its cluster: add --coordination HOST:PEER_PORT for each',
+  },
+  {
+    kind: 'complaint',
+    holds: (config) => config.gatewayOnly === 'no' || !namesUsers(config),
+    otherwise: () =>
+      '--gateway-only takes its users from the cluster: give --password, --password-file and --users-file only to the coordination servers',
   },
   {
     kind: 'complaint',

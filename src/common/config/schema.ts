@@ -23,7 +23,9 @@ interface Derived {
 }
 
 export type CoordinationConfig = ConfigOf<typeof coordinationSettings> & Derived;
-export type SlaveConfig = ConfigOf<typeof slaveSettings> & Pick<Derived, 'portsOption'>;
+export type SlaveConfig = ConfigOf<typeof slaveSettings> &
+  Pick<Derived, 'portsOption'> &
+  Partial<Pick<ServerConfig, 'gatewayMode'>>;
 
 export interface Configs {
   readonly 'piazza-server': ServerConfig;

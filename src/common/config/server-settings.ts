@@ -107,6 +107,10 @@ export const serverSettings = {
     shownPreset: '1',
     why: 'With 1, the cluster is one Redis. With more it is a ring, which spreads the keys as Redis Cluster does: see [choosing partitions](deploying.md#choosing-partitions).',
   },
+  gatewayMode: {
+    ...coordinationSettings.gatewayMode,
+    what: 'whether a ring presents itself as a Redis Cluster or as one Redis',
+  },
   together: divisionSettings.together,
   togetherDatabase: divisionSettings.togetherDatabase,
   ...redundancySettings,

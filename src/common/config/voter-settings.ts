@@ -1,5 +1,5 @@
-/** Where the metadata log is kept. */
-import type { Settings } from './setting.ts';
+/** Where the metadata log is kept, and by which servers. */
+import type { ConfigOf, Settings } from './setting.ts';
 
 export const voterSettings = {
   dir: {
@@ -20,6 +20,15 @@ export const voterSettings = {
     what: 'HOST:PEER_PORT of all coordination servers, in the same order at each; repeat the option',
     why: 'Each is a gateway. One is the leader, the others are standbys. Only the first bootstraps a new cluster, once a majority is up.',
   },
+  gatewayOnly: {
+    kind: 'choice',
+    option: 'gateway-only',
+    group: 'Network',
+    choices: ['no', 'yes'],
+    preset: 'no',
+    what: 'whether this server is only a gateway, which neither votes nor leads',
+    why: 'It is not listed in --coordination, and takes its users from the cluster.',
+  },
   voters: {
     kind: 'integer-or-all',
     option: 'journal-voters',
@@ -32,3 +41,7 @@ export const voterSettings = {
     why: 'Coordination servers come first, then slaves, on different machines if possible. A majority is a quorum. With 1, losing this directory loses the cluster.',
   },
 } as const satisfies Settings;
+
+/** Whether the options name other coordination servers, whose cluster this server may have to join. */
+export const listsOtherServers = ({ coordination, gatewayOnly }: ConfigOf<typeof voterSettings>): boolean =>
+  coordination.length > 1 || gatewayOnly === 'yes';

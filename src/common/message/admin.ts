@@ -384,7 +384,7 @@ const slaveStatus = record<SlaveStatus>({
 const server = record({
   /** The host:port for slaves and other coordination servers. */
   address: phrase,
-  state: oneOf('leads', 'standby', 'down'),
+  state: oneOf('leads', 'standby', 'gateway', 'down'),
   /** The server's version of Piazza. Omitted while the server is down. */
   version: optional(phrase),
   /** In a `piazza-server`, the id of the slave in the same process. That slave's `usage` covers the whole process. */

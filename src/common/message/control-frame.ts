@@ -23,7 +23,8 @@ export const ONE_PROTOCOL =
  * requires TLS, and releases up to 0.5 send no refusal of another protocol.
  */
 export const hangUpHints = {
-  secret: '; if it has a --secret-file, this server needs the same one',
+  secret:
+    '; if it has a --secret-file, this server needs the same one (for npm start: piazza-data/local-secret)',
   release: `; if it runs Piazza 0.5 or earlier, ${ONE_PROTOCOL}`,
 } as const;
 

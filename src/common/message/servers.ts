@@ -117,6 +117,8 @@ const serverHello = {
    * process, since the sender then has no gateway.
    */
   meshName: optional(phrase),
+  /** True if the sender is only a gateway: it has no vote, never leads, and declares no users (J16). */
+  isGatewayOnly: optional(flag),
 };
 
 export const fromServer = union({
@@ -179,6 +181,8 @@ export const toServer = union({
     others: list(serverPlace, MEMBERS_MAX),
     info: optional(list(infoPart, INFO_MAX)),
     entry: optional(phrase),
+    /** See `ServerHello.isGatewayOnly`. */
+    isGatewayOnly: optional(flag),
   },
   /** The sender leads under this term. Changes follow in `view` messages, as for slaves. */
   leads: { ...serverPorts, term: integer(0, U48_MAX), clusterId: name, view },

@@ -22,6 +22,8 @@ export interface Caller {
   readonly registration: Registration | undefined;
   /** The slave that runs in the same process as this coordination server, if there is one. */
   readonly beside?: SlaveId | undefined;
+  /** Whether the caller is only a gateway, which counts in no election (J16). */
+  readonly isGatewayOnly?: boolean | undefined;
   readonly since: Instant;
   /**
    * Whether the caller is in contact with a leader, and so would vote for nobody else (J9). Always false for slaves.
@@ -31,7 +33,9 @@ export interface Caller {
 
 export type Called = readonly [LinkId, Caller];
 
-export const isServer = ({ registration }: Caller): boolean => registration === undefined;
+/** Whether the caller is a coordination server that can vote and lead. */
+export const isServer = ({ registration, isGatewayOnly }: Caller): boolean =>
+  registration === undefined && isGatewayOnly !== true;
 
 export function slaveCallerOf(registration: Registration, machine: string, since: Instant): Caller {
   const { slave: name, clusterId, voter, zone } = registration;
@@ -46,8 +50,19 @@ export interface ServerCall {
 }
 
 export function serverCallerOf({ serverHello, machine, name }: ServerCall, since: Instant): Caller {
-  const { clusterId, voter, isLed, beside, zone } = serverHello;
-  return { name, clusterId, voter, machine, zone, registration: undefined, beside, since, isLed };
+  const { clusterId, voter, isLed, beside, zone, isGatewayOnly } = serverHello;
+  return {
+    name,
+    clusterId,
+    voter,
+    machine,
+    zone,
+    registration: undefined,
+    beside,
+    isGatewayOnly,
+    since,
+    isLed,
+  };
 }
 
 export class Callers {
@@ -71,6 +86,10 @@ export class Callers {
 
   get servers(): readonly Called[] {
     return this.all.filter(([, caller]) => isServer(caller));
+  }
+
+  get gateways(): readonly Called[] {
+    return this.all.filter(([, { isGatewayOnly }]) => isGatewayOnly === true);
   }
 
   get registrations(): readonly (readonly [LinkId, Registration])[] {

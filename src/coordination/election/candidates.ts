@@ -36,21 +36,23 @@ export function candidatesOf(callers: readonly Called[], view: View, reign: Reig
 }
 
 function candidateOf(
-  [, { registration, voter, machine, zone, clusterId }]: Called,
+  [, { registration, voter, machine, zone, clusterId, isGatewayOnly }]: Called,
   { slaves, clusterId: ours }: View,
   { term, lists, beside }: Reign,
 ): Candidate | undefined {
   // A voter with a later term would refuse everything that we write.
   if (voter === undefined || voter.mark.term > term) return undefined;
   const candidate = { voter: voter.store, machine, zone, isServer: false };
+  // A slave that has left the cluster, or a server that has become a mere gateway, may still have its vote.
+  const leaving = votersOf(lists).has(voter.store) ? { ...candidate, isLeaving: true } : undefined;
+  if (isGatewayOnly === true) return leaving;
   if (registration === undefined)
     return [undefined, ours].includes(clusterId)
       ? { ...candidate, isServer: true, isLeaving: false }
       : undefined;
   const record = slaves.get(registration.slave);
-  // The slave has left the cluster already, but still has its vote.
-  if (record === undefined && votersOf(lists).has(voter.store)) return { ...candidate, isLeaving: true };
+  if (record === undefined) return leaving;
   // A slave whose registration was refused is not eligible, even if it uses the id of a known slave.
-  if (record?.store !== registration.store || record.stage === 'dead') return undefined;
+  if (record.store !== registration.store || record.stage === 'dead') return undefined;
   return { ...candidate, isLeaving: record.stage === 'draining' || beside.has(record.id) };
 }

@@ -28,8 +28,13 @@ export class QuorumCheck {
   /** Sends a leadership check to all voters and servers. Steps down if no majority has answered for too long. */
   tick(now: Instant): void {
     const { options, election, callers, timer } = this.#context;
-    if (!election.isLeading || !hasOtherServers(this.#context)) return;
+    if (!election.isLeading) return;
     const { term, lists } = election;
+    const voters = votersOf(lists);
+    for (const [link, { voter }] of [...callers.servers, ...callers.gateways])
+      if (voter !== undefined && !voters.has(voter.store))
+        options.ask(link, { kind: 'sure', term, number: 0 });
+    if (!hasOtherServers(this.#context)) return;
     if (this.#confirmed.term !== term) {
       this.#confirmed = { term, at: now };
       timer.changedAt = now;
@@ -37,10 +42,6 @@ export class QuorumCheck {
     election.confirmLeadership(() => {
       this.#confirmed = { term, at: now };
     });
-    const voters = votersOf(lists);
-    for (const [link, { voter }] of callers.servers)
-      if (voter !== undefined && !voters.has(voter.store))
-        options.ask(link, { kind: 'sure', term, number: 0 });
     if (now > this.#repliesDue(this.#confirmed.at, UNANSWERED_TIMEOUTS)) election.stepDown();
   }
 

@@ -7,6 +7,8 @@
  *     PIAZZA …, ACL SETUSER … ─┬─ this server leads ─► observer, coordinator
  *                              └─ another one does ──► sent there, and answered from there
  */
+import { resolve } from 'node:path';
+
 import { formatAddress } from '../../common/address.ts';
 import { namesOf } from '../../common/config/setting.ts';
 import { coordinationSettings, type CoordinationConfig } from '../../common/config/schema.ts';
@@ -34,6 +36,7 @@ import type { CoordinatorRunner } from './coordinator-runner.ts';
 import { forwardedReplyOf, REREAD, rereadForwardedRequestOf } from './forwarded-requests.ts';
 import type { Observer } from './observer.ts';
 import { OwnGateway, type ServerParts, type Shown } from './own-gateway.ts';
+import { DUMP_NAMES } from './ring-dumps.ts';
 import { Sentinels } from './sentinels.ts';
 import { UsersFiles } from '../settings/io/users-files.ts';
 import type { UsersRecord } from '../metadata-log.ts';
@@ -65,6 +68,9 @@ export class FrontEnd {
     followLoglevel(this.#configuration, log.threshold);
     this.#configuration.changeMaxmemory = (change, by, then) =>
       void this.#change({ kind: 'maxmemory', change }, by).then(then);
+    this.#configuration.takesPassword = true;
+    this.#configuration.passwords.areShared = options.secret !== undefined;
+    this.#configuration.passwords.note(Buffer.from(config.password ?? '').toString('latin1'));
     this.#configuration.learnPartitions(view.settings.partitions);
     this.learn(runner.state.users);
     this.sentinels = new Sentinels({
@@ -265,4 +271,7 @@ const configurationOf = (config: CoordinationConfig): Settings =>
         // The cast is safe: `config` has the same keys as `coordinationSettings`.
         namesOf(setting).map((option) => [option, textOf(config[name as keyof CoordinationConfig])] as const),
       ),
+    // Backup scripts find the dump by these settings.
+    ['dir', resolve(config.dir)],
+    ...Object.entries(DUMP_NAMES),
   ]);

@@ -56,6 +56,9 @@ import { isAlone } from '../election/server-position.ts';
  */
 const VOTERS_MAX = 5;
 
+const ONLY_A_GATEWAY =
+  'this server is only a gateway, and reaches no leader: ask a coordination server, or start those that are down';
+
 export class Leader {
   readonly roster: Roster;
   readonly #options: LeaderOptions;
@@ -82,6 +85,7 @@ export class Leader {
     this.#lastContact = lastContactOf(config, directory.voter, log);
     const { own, voter } = directory;
     const { ownHosts, place, address } = ownPlaceOf(config);
+    const isGatewayOnly = config.gatewayOnly === 'yes';
     this.#loader = new MetadataLoader(options, options.beside ?? address);
     this.#metadata = this.#loader.next();
     this.#keyOf = heartbeatKeys(this.#metadata.heartbeatSecret);
@@ -99,7 +103,7 @@ export class Leader {
       slackMs,
       hasLostMetadataLog: directory.hasLostMetadataLog,
       isWanted: () => this.#runner?.hasOrders === true,
-      obstacle: () => this.#migration.obstacleAt(now()),
+      obstacle: () => (isGatewayOnly ? ONLY_A_GATEWAY : this.#migration.obstacleAt(now())),
       ask: (link, question) => links().ask(link, question),
       callbacks: {
         leads: (source) => this.#lead(source),
@@ -113,6 +117,7 @@ export class Leader {
       servers: config.coordination,
       place,
       address,
+      isGatewayOnly,
       beside: options.beside,
       zone: config.zone,
       secret,
@@ -150,6 +155,7 @@ export class Leader {
       own: directory.own.store,
       beside,
       zone: config.zone,
+      isGatewayOnly: config.gatewayOnly === 'yes',
       leadership: this.#leadership,
       links,
       address: () => addressOf({ ...config, ...ports() }, this.#peers.serverPosition.place),
@@ -238,6 +244,11 @@ export class Leader {
 
   get meshName(): string | undefined {
     return this.#peers.meshName;
+  }
+
+  /** How many other servers, and so how many other gateways, this server knows of. */
+  get knownServers(): number {
+    return this.#peers.known;
   }
 
   get otherGateways(): Peers['gateways'] {

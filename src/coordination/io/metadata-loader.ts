@@ -8,6 +8,7 @@
 import { resolve } from 'node:path';
 
 import type { CoordinationConfig } from '../../common/config/schema.ts';
+import { listsOtherServers } from '../../common/config/voter-settings.ts';
 import type { Log } from '../../common/io/log.ts';
 import { keepOptions, type OwnDirectory } from '../../common/metadata-log/io/own-directory.ts';
 import {
@@ -96,7 +97,7 @@ export class MetadataLoader {
     const maxmemory = maxmemoryOf(config);
     this.#mark = this.#markWith(maxmemory);
     // A server with a new directory may be joining a running cluster, so its options do not count as a change.
-    const isStandingBy = config.coordination.length > 1 && clusterIn(options.directory.store) === undefined;
+    const isStandingBy = listsOtherServers(config) && clusterIn(options.directory.store) === undefined;
     this.#counted = own.options ?? (isStandingBy ? this.#mark : undefined);
     this.#given = own.given ?? givenOptionsOf(config);
     // The server may have crashed during a CONFIG REWRITE, after the config file was already replaced.
@@ -140,7 +141,7 @@ export class MetadataLoader {
     const before = declaredIn(metadata);
     const { all } = settled(before, this.declarations.all, nextVersionOf(metadata)) ?? before;
     if (![...all.values()].some(({ isOn }) => isOn)) this.#options.log.warn(NOBODY);
-    const isNewcomer = config.coordination.length > 1 && clusterIn(directory.store) === undefined;
+    const isNewcomer = listsOtherServers(config) && clusterIn(directory.store) === undefined;
     return isNewcomer && config.secretFile !== undefined && isOpen(all) ? undefined : all;
   }
 

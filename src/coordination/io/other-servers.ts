@@ -69,6 +69,7 @@ interface Other {
   store?: StoreId | undefined;
   /** The store id of the server expected at this host name. Stale DNS may lead to another server for a while. */
   expected?: StoreId;
+  isGatewayOnly?: boolean | undefined;
   /** When the server last sent anything. */
   heardAt: Instant;
   /** How many links in a row have ended since the server last sent anything. */
@@ -124,9 +125,16 @@ export class OtherServers {
     return [...this.#others.values()].flatMap(({ link, store }) => (link && store) ?? []);
   }
 
-  /** The addresses of the servers to which there is a link. */
-  get reached(): readonly string[] {
-    return [...this.#others].flatMap(([name, { link, store }]) => (link && store && name) ?? []);
+  /** The addresses of the servers to which there is a link, without those that are only gateways. */
+  get reachedServers(): readonly string[] {
+    return [...this.#others].flatMap(([name, { link, store, isGatewayOnly }]) =>
+      link !== undefined && store !== undefined && isGatewayOnly !== true ? [name] : [],
+    );
+  }
+
+  /** How many servers are listed or discovered. One that is known under several addresses counts once. */
+  get known(): number {
+    return new Set([...this.#others].map(([name, { store }]) => store ?? name)).size;
   }
 
   get listed(): readonly ListedServer[] {
@@ -236,7 +244,9 @@ export class OtherServers {
 
   #miss(name: string, other: Other): void {
     if (this.#others.get(name) !== other || this.#absent.has(name)) return;
-    const { isMet, store } = other;
+    const { isMet, store, isGatewayOnly } = other;
+    // Gateways come and go, and the cluster does not depend on them.
+    if (isGatewayOnly === true) return;
     // A discovered server that is also listed is reported absent only under its listed name.
     const isListed = [...this.#others.values()].some((one) => !one.isMet && one.store === store);
     if (isMet && (isListed || this.#absent.size >= SERVERS_MAX)) return;
@@ -301,8 +311,9 @@ export class OtherServers {
     this.#refusal = why;
   }
 
-  #onWelcome(other: Other, { store, others }: ServerWelcome): void {
+  #onWelcome(other: Other, { store, others, isGatewayOnly }: ServerWelcome): void {
     other.redial.reset();
+    other.isGatewayOnly = isGatewayOnly;
     other.store = store;
     this.#missNoMore(formatAddress(other.address), store);
     if (store === this.#options.own) return this.#onSelf(other);

@@ -26,6 +26,15 @@ export const addressOf = (
   place: number,
 ): Address => coordination[place] ?? { host: dialHost(host), port };
 
+/** Throws with a message for the user if a gateway is listed, since the other servers would wait for its vote. */
+export function refuseListedGateway(config: CoordinationConfig): void {
+  const { place, address } = ownPlaceOf(config);
+  if (config.gatewayOnly === 'yes' && place >= 0)
+    throw new Error(
+      `--gateway-only has no vote, but --coordination lists this server: take ${address} out of the list at all servers`,
+    );
+}
+
 export function ownPlaceOf(config: CoordinationConfig & OwnEntry): {
   ownHosts: ReadonlySet<string>;
   place: number;

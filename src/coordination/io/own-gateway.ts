@@ -2,7 +2,7 @@
  * The gateway of a `coordination-server`, with its links to the pub/sub mesh. In `piazza-server` the coordination
  * server has none, since the machine's only gateway runs beside its slave.
  */
-import type { Address } from '../../common/address.ts';
+import { type Address, dialHost } from '../../common/address.ts';
 import type { CoordinationConfig } from '../../common/config/schema.ts';
 import type { Partition } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
@@ -18,7 +18,9 @@ import type { View } from '../../common/view.ts';
 import { serveGateway } from '../../gateway/io/gateway-server.ts';
 import { MeshLinks } from '../../gateway/io/mesh-links.ts';
 import { type Gateway, type GatewayCallbacks, isServedAlike } from '../../gateway/io/port.ts';
+import { ChangeCount } from '../../redis/frontend/saving/change-count.ts';
 import type { Accounts } from '../../redis/acl/accounts.ts';
+import { ownLoginAt } from '../../redis/acl/io/passwords.ts';
 import { usersFrom } from '../../redis/acl/users.ts';
 import type { ClientTls } from '../../redis/frontend/connections/io/client-tls.ts';
 import type { Interpreter } from '../../redis/frontend/scripting/interpreter.ts';
@@ -28,6 +30,7 @@ import type { Settings } from '../../redis/settings/settings.ts';
 import type { UsersRecord } from '../metadata-log.ts';
 import type { MetadataLogDirectory } from './metadata-log-store.ts';
 import type { Leader } from './leader.ts';
+import { RingDumps } from './ring-dumps.ts';
 
 /** The cluster as clients see it. */
 export interface Shown {
@@ -61,6 +64,7 @@ interface OwnGatewayOptions extends ServerParts {
 export class OwnGateway {
   readonly #options: OwnGatewayOptions;
   readonly #mesh: MeshLinks;
+  readonly #dumps: RingDumps;
   #shown: Shown;
   #current: Gateway | undefined;
   /** Whether the gateway is being replaced by one with other settings. */
@@ -68,17 +72,33 @@ export class OwnGateway {
   #isClosed = false;
 
   constructor(options: OwnGatewayOptions, shown: Shown) {
-    const { config, accounts, leader } = options;
+    const { config, directory, dataset, scripts, accounts, leader, callbacks, log } = options;
     this.#options = options;
     this.#shown = shown;
     this.#mesh = new MeshLinks({
       name: options.meshName,
-      gateways: Math.max(0, config.coordination.length - 1),
+      gateways: () => leader.knownServers,
       busyAt: () => leader.busyAt,
       secret: options.secret,
       scriptCache: options.scripts.scriptCache,
       settings: options.configuration,
       log: options.log.child('gateway'),
+    });
+    const changes = new ChangeCount();
+    this.#dumps = new RingDumps({
+      dir: config.dir,
+      store: directory.own.store,
+      changes: () => {
+        const known = { view: this.#shown.view, libraries: scripts.libraries, applied: 0, hasAll: false };
+        return changes.of(known, callbacks.info());
+      },
+      isFilling: () => dataset.isLoading,
+      job: () => ({
+        address: { host: dialHost(config.host), port: this.current.port },
+        login: ownLoginAt(accounts),
+        secretFile: config.secretFile,
+      }),
+      log,
     });
     this.#mesh.pubsub.users.onLearned = (lines) => {
       accounts.replace(usersFrom(lines, accounts.users));
@@ -91,13 +111,15 @@ export class OwnGateway {
     return this.#current;
   }
 
-  open(): Promise<void> {
+  async open(): Promise<void> {
     const { config, directory } = this.#options;
-    return this.#bind(config.port, directory.own);
+    await this.#dumps.open();
+    await this.#bind(config.port, directory.own);
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
+    await this.#dumps.close();
     await this.#mesh.flush();
     this.#mesh.close();
     await this.#current?.close();
@@ -165,6 +187,7 @@ export class OwnGateway {
         scripts,
         configuration,
         sentinel,
+        saving: this.#dumps.saver,
         name: { id, start },
         port: at,
         settings: this.#shown.view.settings,

@@ -48,6 +48,7 @@ export interface PeersOptions {
   readonly place: number;
   /** The address at which other servers reach this server. */
   readonly address: string;
+  readonly isGatewayOnly: boolean;
   readonly beside: SlaveId | undefined;
   readonly zone: string | undefined;
   readonly secret: ClusterSecret | undefined;
@@ -108,6 +109,7 @@ export class Peers {
     const { own, servers, place, secret, log, links, leadership, ports, info, events } = options;
     this.standbys = new Standbys({
       own: own.store,
+      isGatewayOnly: options.isGatewayOnly,
       entry: place < 0 ? undefined : options.address,
       ports,
       info,
@@ -193,6 +195,11 @@ export class Peers {
     return this.#others.listed;
   }
 
+  /** How many other servers this server knows of, from its options or from another server. */
+  get known(): number {
+    return this.#others.known;
+  }
+
   /** The gateways of the other servers that serve clients. The host is undefined until we have reached the server. */
   get gateways(): readonly (OtherGateway & { readonly host: string | undefined })[] {
     return this.standbys.gateways.map((one) => ({ ...one, host: this.#others.hostOf(one.store) }));
@@ -226,7 +233,7 @@ export class Peers {
   #sign(): FromServer {
     const usage = this.#options.usage();
     // Without links this server may be shutting down, so do not read its store, which may be closed.
-    const history = this.#others.reached.length === 0 ? undefined : this.#options.history();
+    const history = this.#others.stores.length === 0 ? undefined : this.#options.history();
     return {
       kind: 'hears',
       isLed: this.#isLed,
@@ -265,7 +272,8 @@ export class Peers {
     if (place === undefined) return;
     this.#histories.heard(link, message.history);
     const name = message.beside ?? formatAddress(place);
-    this.#options.declarations.onServer(link, { store: place.store, name, start: message.start });
+    if (message.isGatewayOnly !== true)
+      this.#options.declarations.onServer(link, { store: place.store, name, start: message.start });
     const machine = this.#options.links().machineOf(link);
     leadership.onServer(
       link,
@@ -297,7 +305,7 @@ export class Peers {
   async askToReread(step: 'DIGEST' | 'DECLARE'): Promise<ReadonlyMap<string, Reply | undefined>> {
     const ask = async (server: string) =>
       [server, await this.standby.ask({ server }, rereadForwardedRequestOf(step), 'ACL LOAD')] as const;
-    const replies = await Promise.all(this.#others.reached.map(ask));
+    const replies = await Promise.all(this.#others.reachedServers.map(ask));
     return new Map(replies.filter(([, reply]) => reply !== LOST));
   }
 
@@ -336,7 +344,7 @@ export class Peers {
   }
 
   #serverHello(): ServerHello {
-    const { own, voter, clusterId, history, ports, beside, zone } = this.#options;
+    const { own, voter, clusterId, history, ports, beside, zone, isGatewayOnly } = this.#options;
     const { store, start } = own;
     const serverHello: ServerHello = {
       kind: 'server-hello',
@@ -350,6 +358,7 @@ export class Peers {
       beside,
       zone,
       meshName: this.meshName,
+      isGatewayOnly,
     };
     const proof = proverOf(own.secret)(serverHelloClaim(serverHello)).toString('base64');
     return { ...serverHello, voter: { ...serverHello.voter, proof } };

@@ -12,7 +12,6 @@ import type { VoterReply, Question } from '../../common/metadata-log/voter.ts';
 import type { ServerHello } from '../../common/message/servers.ts';
 import type { Usage, UsageReport } from '../../common/message/usage.ts';
 import type { View } from '../../common/view.ts';
-import { isServer } from '../election/callers.ts';
 import { HERE } from '../election/candidates.ts';
 import type { Leadership } from '../election/leadership.ts';
 import type { Contact, Contacts, ServerContact } from '../reporting/machines.ts';
@@ -34,6 +33,7 @@ interface RosterOptions {
   readonly address: () => Address;
   readonly beside: SlaveId | undefined;
   readonly zone: string | undefined;
+  readonly isGatewayOnly: boolean;
   /** Whether `host` is a name or an address of the local host. */
   readonly isOwnHost: (host: string) => boolean;
   readonly leadership: Leadership;
@@ -50,7 +50,10 @@ interface Seen {
   readonly version: string;
   readonly beside: SlaveId | undefined;
   readonly zone: string | undefined;
+  readonly state: 'standby' | 'gateway';
 }
+
+const followingState = (isGatewayOnly = false): Seen['state'] => (isGatewayOnly ? 'gateway' : 'standby');
 
 const ABSENT = { voter: undefined, isHeard: false, isUpToDate: false } as const;
 
@@ -70,13 +73,22 @@ export class Roster {
     return this.#options.own;
   }
 
-  onServer(link: LinkId, { voter: { store }, peerPort, beside, zone, version }: ServerHello): void {
+  onServer(link: LinkId, hello: ServerHello): void {
+    const { peerPort, beside, zone, version } = hello;
+    const { store } = hello.voter;
     if (store === this.own) return;
     const links = this.#options.links();
     const address = formatAddress({ host: links.addressOf(link) ?? '', port: peerPort });
     this.#seen.delete(store);
     const host = this.#hostAt(links.machineOf(link));
-    this.#seen.set(store, { address, host, beside, zone, version });
+    this.#seen.set(store, {
+      address,
+      host,
+      beside,
+      zone,
+      version,
+      state: followingState(hello.isGatewayOnly),
+    });
     const [oldest] = this.#seen.keys();
     if (oldest !== undefined && this.#seen.size > REMEMBERED_MAX) this.#seen.delete(oldest);
   }
@@ -123,14 +135,14 @@ export class Roster {
   }
 
   #self(question: Asked | undefined): ServerContact {
-    const { own, beside, zone, leadership } = this.#options;
+    const { own, beside, zone, isGatewayOnly, leadership } = this.#options;
     const address = this.#options.address();
     // `question` is set for a health probe, which polls every few milliseconds and does not need the resource usage.
     const usage = question === undefined ? this.#options.usage() : undefined;
     return {
       usage: usage && { ...usage, clockOffsetMs: 0 },
       address: formatAddress(address),
-      state: leadership.election.isLeading ? 'leads' : 'standby',
+      state: leadership.election.isLeading ? 'leads' : followingState(isGatewayOnly),
       beside,
       zone,
       host: address.host,
@@ -145,10 +157,10 @@ export class Roster {
   #others(view: View, question: Asked | undefined): readonly ServerContact[] {
     const missing = new Set(this.#options.listed());
     // A server may have connected twice, by our host name and by our IP address, and may close either link.
-    const servers = this.#options.leadership.callers.all.filter(([, caller]) => isServer(caller));
+    const servers = this.#options.leadership.callers.all.filter(([, one]) => one.registration === undefined);
     const links = new Map(servers.map(([link, { voter }]) => [voter?.store, link]));
     const connected = [...this.#seen].flatMap(
-      ([store, { address, beside, zone, version }]): ServerContact[] => {
+      ([store, { address, beside, zone, version, state }]): ServerContact[] => {
         const contact = this.#contactAt(links.get(store), question);
         if (contact === undefined) return [];
         const entries = [...missing].filter(
@@ -156,7 +168,7 @@ export class Roster {
         );
         for (const entry of entries) missing.delete(entry);
         const name = entries[0] === undefined ? address : formatAddress(entries[0].address);
-        return [{ ...contact, address: name, state: 'standby', beside, zone, version }];
+        return [{ ...contact, address: name, state, beside, zone, version }];
       },
     );
     return [...connected, ...[...missing].map((listed) => this.#down(listed, view))];

@@ -35,6 +35,7 @@ export interface StandbysOptions {
   readonly own: StoreId;
   /** This server's address in the list of servers. Undefined if it has not found itself there. */
   readonly entry: string | undefined;
+  readonly isGatewayOnly: boolean;
   readonly ports: () => ServerPorts;
   readonly send: (link: LinkId, message: ToServer | ToSlave) => void;
   /** The address from which a link comes. */
@@ -119,8 +120,8 @@ export class Standbys {
     this.#tellWaiting();
     const others = [...this.#known.values()].flatMap((other) => (other === known ? [] : [other.place]));
     const info = this.#court && this.#options.info().map(partOf);
-    const { own: store, entry } = this.#options;
-    this.#options.send(link, { kind: 'server-welcome', store, others, info, entry });
+    const { own: store, entry, isGatewayOnly } = this.#options;
+    this.#options.send(link, { kind: 'server-welcome', store, others, info, entry, isGatewayOnly });
   }
 
   #greet(link: LinkId, serverHello: ServerHello): void {

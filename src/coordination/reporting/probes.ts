@@ -167,7 +167,7 @@ const whySick = ({ view }: State): Phrase | undefined =>
 
 /** Names a process that is starting, stopping or unreachable, before the cluster has reacted to that. */
 function whyInDoubt(state: State, contacts: Contacts): Phrase | undefined {
-  const running = contacts.servers.filter((server) => server.state !== 'down');
+  const running = contacts.servers.filter(({ state }) => state !== 'down' && state !== 'gateway');
   const alive = [...state.view.slaves.keys()].filter((slave) => isAlive(state, slave));
   const slaves = new Set([...alive, ...running.flatMap(({ beside }) => beside ?? [])]);
   return (
@@ -310,8 +310,10 @@ function lackOfSlaves(state: State, { slaves }: FailureDomain): Phrase | undefin
 
 function lackOfLeader({ servers, slaves, lists }: Contacts, lost: FailureDomain): Phrase | undefined {
   const others = servers.filter(
-    ({ isHeard, address, voter }) =>
-      isHeard && !lost.servers.some((one) => one.address === address && one.voter === voter),
+    ({ isHeard, state, address, voter }) =>
+      isHeard &&
+      state !== 'gateway' &&
+      !lost.servers.some((one) => one.address === address && one.voter === voter),
   );
   if (others.length === 0) return 'no coordination server would be left';
   const left = [...slaves].flatMap(([slave, contact]) => (lost.slaves.includes(slave) ? [] : [contact]));

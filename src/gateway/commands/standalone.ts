@@ -16,3 +16,5 @@ export function machinesIn(view: View | undefined): Standalone {
 }
 
 export const NO_MACHINES: Standalone = { master: undefined, replicas: [] };
+
+export const RING: Standalone = { ...NO_MACHINES, isRing: true };

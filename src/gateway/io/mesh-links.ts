@@ -55,7 +55,7 @@ export interface MeshLinksOptions extends Pick<PubSubOptions, 'scriptCache' | 's
   readonly secret: ClusterSecret | undefined;
   readonly log: Log;
   /** The expected number of coordination servers' gateways, not counting this one. */
-  readonly gateways: number;
+  readonly gateways: () => number;
   /** When a slave was last known to be busy with long work. */
   readonly busyAt: () => Instant;
 }
@@ -63,7 +63,7 @@ export interface MeshLinksOptions extends Pick<PubSubOptions, 'scriptCache' | 's
 export class MeshLinks {
   readonly pubsub: PubSub;
   readonly #name: string;
-  readonly #gatewaysExpected: number;
+  readonly #gatewaysExpected: () => number;
   readonly #connections: SlaveConnections<string>;
   readonly #links = new Map<string, Link>();
   #view: View | undefined;
@@ -125,7 +125,7 @@ export class MeshLinks {
 
   get #isListKnown(): boolean {
     const gateways = this.pubsub.mesh.peers.filter((name) => name.startsWith(GATEWAY));
-    return this.#view !== undefined && gateways.length >= this.#gatewaysExpected;
+    return this.#view !== undefined && gateways.length >= this.#gatewaysExpected();
   }
 
   #dial(): void {

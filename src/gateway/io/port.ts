@@ -100,7 +100,7 @@ export interface GatewayOptions {
   readonly readFrom: 'owner' | 'any';
   /** The slave in whose process the gateway runs. It answers the reads of the partitions that it holds. */
   readonly near?: SlaveId;
-  /** Whether the gateway poses as a standalone Redis. This applies only if the cluster has one partition. */
+  /** Whether the gateway poses as a standalone Redis. */
   readonly isStandalone?: boolean;
   /** Whether gateways on other hosts also pose as this same standalone Redis. */
   readonly isOneOfSeveral?: boolean;

@@ -128,7 +128,7 @@ export const fixed: readonly Fixed[] = [
     'save',
     '',
     savePoints,
-    'there are no snapshots except at piazza-server: make backups with piazza-client backup',
+    'only piazza-server writes dumps on a schedule: send BGSAVE to a gateway, or run piazza-client backup',
   ],
   ['appendonly', 'yes', yesOrNo, 'start the slaves with --storage lmdb instead', 'no'],
   [
@@ -195,11 +195,11 @@ export const atStartOnly: readonly string[] = `
 export const hidden: readonly string[] = ['key-load-delay', 'min-string-size-avoid-copy-reply'];
 
 /**
- * Settings that `Settings` refuses, with what to use instead. `piazza-server` treats `requirepass` as a change of the
+ * Settings that `Settings` refuses, with what to use instead. A gateway treats `requirepass` as a change of the
  * users (`frontend/config/config-command.ts`).
  */
 export const elsewhere: ReadonlyMap<string, string> = new Map([
-  ['requirepass', 'use ACL SETUSER default at the gateway instead'],
+  ['requirepass', 'send this to a gateway instead'],
   ['masterauth', 'start all servers with --secret-file instead'],
 ]);
 

@@ -70,6 +70,8 @@ export class Settings {
   filePath = '';
   /** The `maxmemory` and policy that the cluster announced last. */
   maxmemory = NO_MAXMEMORY;
+  /** Whether `CONFIG SET requirepass` changes the password of the user `default`. False where users cannot be changed. */
+  takesPassword = false;
   readonly passwords = new KnownPasswords();
   readonly rewrites = new ConfigRewrites((values) => {
     this.startWith(values);
@@ -111,14 +113,10 @@ export class Settings {
   takeOver({ facts, live }: TakenOver): void {
     for (const [name, value] of facts) this.#facts.set(name, value);
     this.#live = live;
+    this.takesPassword = true;
     for (const [name, value] of this.#postponed) this.learn(name, value);
     this.#postponed.clear();
     this.#retune();
-  }
-
-  /** Whether `CONFIG SET requirepass` changes the password of the user `default`. */
-  get takesPassword(): boolean {
-    return this.#live !== undefined;
   }
 
   /** `notify-keyspace-events`, such as `AKE`; undefined if it was never set. */

@@ -13,7 +13,7 @@ import {
   size,
   yesOrNo,
 } from '../../redis/settings/setting-values.ts';
-import { DEFAULT_POINTS } from '../saving/schedule.ts';
+import { DEFAULT_POINTS } from '../../redis/frontend/saving/schedule.ts';
 import { isText } from './directives.ts';
 
 const text: Reader = (bytes) =>

@@ -4,13 +4,12 @@
  *     id              the slave's id, which survives a change of host name or address
  *     joined          the server's entry in `--servers`, and the host on which it joined (`../joining.ts`)
  *     secret          only without `--servers` and `--secret-file`: a generated secret for the internal ports
- *     saved           which dumps this server has written (`../saving/io/saved-files.ts`)
+ *     saved           which dumps this server has written (`gateway/io/saving/saved-files.ts`)
  *     loaded          a checksum of the append-only files that were loaded (`../loading/io/later-files.ts`)
  *     rewritten       the version of the last CONFIG REWRITE (`../config/io/config-file.ts`)
  *     coordination/   slave/
  */
-import { createHash, randomBytes } from 'node:crypto';
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 
@@ -18,13 +17,13 @@ import type { Address } from '../../common/address.ts';
 import type { ServerConfig } from '../../common/config/schema.ts';
 import { isName } from '../../common/ids.ts';
 import type { Log } from '../../common/io/log.ts';
-import { codeOf, messageOf } from '../../common/util/thrown.ts';
+import { keep, kept } from '../../common/io/kept-file.ts';
+import { makeSecret } from '../../common/io/local-secret.ts';
+import { uniqueNameOf } from '../../common/io/slave-names.ts';
+import { messageOf } from '../../common/util/thrown.ts';
 import { type Joining, parseJoining } from '../joining.ts';
 import { type Machine, serversOf } from '../parts.ts';
 import { makeDirectory } from '../../storage/io/node-files.ts';
-
-const HOST_CHARACTERS_MAX = 40;
-const HASH_DIGITS = 8;
 
 export const homeOf = ({ dir }: ServerConfig): string => resolve(dir, 'piazza-server');
 
@@ -41,7 +40,7 @@ export function settle(config: ServerConfig, entry: Address | undefined): Machin
     if (entry !== undefined || config.secretFile !== undefined)
       return { id, home, entry, secretFile: config.secretFile };
     const secretFile = join(home, 'secret');
-    kept(secretFile, () => randomBytes(32).toString('base64'));
+    makeSecret(secretFile);
     return { id, home, entry, secretFile };
   } catch (error) {
     throw new Error(`cannot use ${home} (${messageOf(error)}): choose another directory with --dir`, {
@@ -78,34 +77,3 @@ export function keepJoining(config: ServerConfig, joining: Joining, log: Log): v
 
 /** Rewrites an `id` file that was damaged or lost. */
 export const correctId = (home: string, id: string): void => void keep(join(home, 'id'), id);
-
-/** Derives a slave id from an address. Appends a hash if truncated host names collide, as StatefulSet pod names can. */
-function uniqueNameOf(own: Address, servers: readonly Address[]): string {
-  const name = nameOf(own);
-  if (!servers.some((other) => other.host !== own.host && nameOf(other) === name)) return name;
-  return `${name}-${createHash('sha256').update(own.host).digest('hex').slice(0, HASH_DIGITS)}`;
-}
-
-const nameOf = ({ host, port }: Address): string =>
-  `${
-    host
-      .replaceAll(/[^A-Za-z0-9.-]/g, '-')
-      .replace(/^[.-]+/, '')
-      .slice(0, HOST_CHARACTERS_MAX) || 'host'
-  }-${port}`;
-
-/** Reads a one-line file, creating it atomically if it is missing. */
-export function kept(file: string, make: () => string): string {
-  try {
-    return readFileSync(file, 'utf8').trim();
-  } catch (error) {
-    if (codeOf(error) !== 'ENOENT') throw error;
-  }
-  return keep(file, make());
-}
-
-function keep(file: string, line: string): string {
-  writeFileSync(`${file}.new`, `${line}\n`, { mode: 0o600, flush: true });
-  renameSync(`${file}.new`, file);
-  return line;
-}

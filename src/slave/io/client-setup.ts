@@ -50,6 +50,7 @@ export function clientServerOf(
       home && config.coordination.findIndex(({ host, port }) => host === home.host && port === home.port),
     boots: taken.identity.boots,
     gateways: coordination === undefined ? config.coordination.length : 0,
+    presentsOneRedis: config.gatewayMode === 'standalone',
     version,
     configuration,
     allowFlush: config.allowFlush === 'yes',

@@ -16,7 +16,7 @@ import { statfs } from 'node:fs';
 
 import { idleClock } from '../../common/io/clock.ts';
 import type { Clock } from '../../common/runner.ts';
-import { type FileSystemStats, spaceOf } from '../../common/disk-space.ts';
+import { reserveOf, type FileSystemStats, spaceOf } from '../../common/disk-space.ts';
 
 type Read = (dir: string, done: (error: Error | undefined, stats: FileSystemStats) => void) => void;
 
@@ -37,9 +37,6 @@ export interface DiskSpaceOptions {
 }
 
 const MIB = 1_048_576;
-const RESERVE_SHARE = 0.01;
-const RESERVE_BYTES_MIN = 128 * MIB;
-const RESERVE_BYTES_MAX = 1_024 * MIB;
 
 /** Hysteresis: space stops counting as low only at this multiple of the reserve, so that the state does not flap. */
 const RECOVERED_SHARE = 1.25;
@@ -57,9 +54,6 @@ const LOOK_MS_MAX = 30_000;
 const readDisk: Read = (dir, done) => {
   statfs(dir, (error, stats) => done(error ?? undefined, stats));
 };
-
-export const reserveOf = (diskBytes: number): number =>
-  Math.min(RESERVE_BYTES_MAX, Math.max(RESERVE_BYTES_MIN, Math.floor(diskBytes * RESERVE_SHARE)));
 
 export const isLowSpace = (freeBytes: number, reserveBytes: number, wasLow: boolean): boolean =>
   freeBytes < (wasLow ? reserveBytes * RECOVERED_SHARE : reserveBytes);

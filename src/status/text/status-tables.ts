@@ -27,6 +27,7 @@ import { columns } from './table.ts';
 const COLORS: Readonly<Record<SlaveState | ServerState | Role, Color>> = {
   leads: 'green',
   standby: 'green',
+  gateway: 'green',
   down: 'red',
   joining: 'cyan',
   alive: 'green',

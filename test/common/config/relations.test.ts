@@ -31,6 +31,24 @@ describe('relations', () => {
     );
   });
 
+  it('want no secret of a ring that makes its own, and only of that', () => {
+    const ring = { 'with-slaves': '3', 'users-file': 'users.acl' };
+    expect(coordination(ring)).to.deep.equal([]);
+    for (const more of [
+      { 'with-slaves': '0' },
+      { coordination: 'a:1,b:1' },
+      { host: '10.0.0.1', 'protected-mode': 'no' },
+    ])
+      expect(coordination({ ...ring, ...more })[0]).to.match(/^passwords protect nothing/);
+  });
+
+  it('want a gateway to name its cluster, and no users', () => {
+    const gateway = { 'gateway-only': 'yes', coordination: 'a:1', 'secret-file': 'secret' };
+    expect(coordination(gateway)).to.deep.equal([]);
+    expect(coordination({ 'gateway-only': 'yes' })[0]).to.contain('add --coordination');
+    expect(coordination({ ...gateway, password: 'x' })[0]).to.contain('takes its users from the cluster');
+  });
+
   it('want three heartbeats in a window', () => {
     expect(coordination({ heartbeat: '200', window: '600' })).to.deep.equal([]);
     expect(coordination({ heartbeat: '201' })[0]).to.match(/^--failure-timeout 600 .* --heartbeat 201.* 603/);

@@ -104,6 +104,15 @@ class Bench {
     return link;
   }
 
+  /** A server connects that is only a gateway. */
+  connectGateway(name: string, mark = NEVER_KEPT): void {
+    const link = this.#voters.push(this.#voter(name, mark)) - 1;
+    const voter = { store: store(name), mark, proof: '' };
+    const serverHello = { voter, isLed: false, isGatewayOnly: true };
+    this.leadership.onServer(link, { serverHello, machine: name, name }, this.#now);
+    this.flush();
+  }
+
   /** The link has ended: whatever is asked over it is lost. */
   hangUp(link: number, now = 0): void {
     this.#voters[link] = undefined;
@@ -300,4 +309,31 @@ it('does not campaign while there is an obstacle, and names it as its trouble', 
   bench.obstacle = undefined;
   bench.look(2_200, 3_000);
   expect(bench.leadership.election.isLeading).to.equal(true);
+});
+
+describe('a server that is only a gateway', () => {
+  function leadingAlone(): Bench {
+    const bench = new Bench();
+    for (const name of 'abc') bench.register(name, {});
+    bench.follow(...'abc');
+    bench.look(0, 5_000);
+    return bench;
+  }
+
+  it('gets no vote, leaves a single server its extra votes, and hears who leads', () => {
+    const bench = leadingAlone();
+    expect(bench.voters).to.equal('PPabc');
+    bench.connectGateway('G');
+    bench.look(5_200, 10_000);
+    expect(bench.voters).to.equal('PPabc');
+    expect(bench.asked).to.include('G: sure');
+  });
+
+  it('makes no majority with which the first of three servers could found a cluster', () => {
+    const bench = new Bench(undefined, { serverPosition: () => ({ place: 0, servers: 3 }) });
+    bench.register('a', {});
+    bench.connectGateway('G');
+    bench.look(0, 10_000);
+    expect(bench.sources).to.deep.equal([]);
+  });
 });

@@ -219,6 +219,15 @@ export const metadataLog: readonly Bug[] = [
     edits: [{ file: NOMINATION, find: 'candidates: [...candidates, ...kept]', replace: 'candidates' }],
   },
   {
+    name: 'gateway-counts-as-a-server',
+    rule: 'J16',
+    leavesOut: 'A mere gateway completes the majority with which a server founds a cluster.',
+    test: 'test/coordination/election/leadership.test.ts',
+    edits: [
+      { file: 'src/coordination/election/callers.ts', find: ' && isGatewayOnly !== true', replace: '' },
+    ],
+  },
+  {
     name: 'leaders-word-without-a-question',
     rule: 'J8',
     leavesOut: 'A leader gives its word without asking whether somebody else leads.',

@@ -27,7 +27,7 @@ describe('a command that Piazza lacks', () => {
 
   it('never says that a file was written where none is', () => {
     for (const line of ['BGSAVE', 'BGSAVE SCHEDULE', 'BGREWRITEAOF'])
-      expect(wireOf(line)).to.match(/^-ERR unknown command '\w+': only piazza-server writes dumps.*--rdb/);
+      expect(wireOf(line)).to.match(/^-ERR unknown command '\w+': a slave writes no dumps.* gateway/);
     expect([wireOf('LASTSAVE'), wireOf('CONFIG GET dbfilename')]).to.deep.equal([':0', '*0']);
   });
 });

@@ -131,7 +131,7 @@ describe('the settings of a server', () => {
     expect(set('maxmemory-policy', 'allkeys-lru')).to.match(
       /^maxmemory-policy: it changes the whole cluster/,
     );
-    expect(set('save', '900 1 300 10')).to.match(/^save: there are no snapshots/);
+    expect(set('save', '900 1 300 10')).to.match(/^save: only piazza-server writes dumps on a schedule/);
     expect(set('requirepass', 'x')).to.match(/^requirepass: use ACL SETUSER/);
     expect(get('requirepass', 'maxmemory')).to.deep.equal({ maxmemory: '0', requirepass: '' });
     settings = new Settings([['appendonly', 'no']]);

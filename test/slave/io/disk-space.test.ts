@@ -1,7 +1,8 @@
 /** When a slave's disk counts as nearly full, and how often it is looked at. */
 import { expect } from 'chai';
 
-import { isLowSpace, reserveOf, watchDiskSpace } from '../../../src/slave/io/disk-space.ts';
+import { reserveOf } from '../../../src/common/disk-space.ts';
+import { isLowSpace, watchDiskSpace } from '../../../src/slave/io/disk-space.ts';
 import { HandClock } from '../../support/fakes/hand-clock.ts';
 
 const MIB = 1_048_576;

@@ -13,10 +13,9 @@ runProgram({
   log,
   start: async () => {
     const slaves = superviseSlaves({
-      ports: [7001, 7002],
+      children: ['s1', 's2'].map((id, at) => ({ id, port: 7001 + at, dir: `${argv[2]}/${id}` })),
       restartAfterMs: 0,
-      coordination: '127.0.0.1:1',
-      dirParent: argv[2] ?? '.',
+      args: ['--coordination', '127.0.0.1:1'],
       log,
       onStarted: (id, pid, port) => say(`started ${id} pid=${pid} port=${port}`),
       slaveMain: fileURLToPath(new URL('./fake-slave.ts', import.meta.url)),

@@ -16,7 +16,7 @@ import { expect } from 'chai';
 
 import { ageOf } from '../../../src/server/loading/io/age.ts';
 import { checkAppendOnly } from '../../../src/server/loading/io/append-only.ts';
-import { SavedFiles } from '../../../src/server/saving/io/saved-files.ts';
+import { SavedFiles } from '../../../src/gateway/io/saving/saved-files.ts';
 import {
   forgetStop,
   noteLoaded,

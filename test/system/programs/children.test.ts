@@ -37,11 +37,11 @@ describe('supervised slaves', function () {
 
   function supervise(count: number, extraArgs: readonly string[] = [], isWanted = true): Slaves {
     const family = superviseSlaves({
-      ports: Array.from({ length: count }, (_, index) => 7001 + index),
+      children: ['s1', 's2']
+        .slice(0, count)
+        .map((id, at) => ({ id, port: 7001 + at, dir: join(dirParent, id) })),
       restartAfterMs: 0,
-      coordination: '127.0.0.1:17000',
-      dirParent,
-      extraArgs,
+      args: ['--coordination', '127.0.0.1:17000', ...extraArgs],
       log: createLog({
         format: 'text',
         level: 'info',

@@ -9,31 +9,21 @@
 import { networkInterfaces } from 'node:os';
 import { resolve } from 'node:path';
 
-import { dialHost, isAnyHost } from '../../../common/address.ts';
+import { type Address, dialHost, formatAddress, isAnyHost } from '../../../common/address.ts';
 import { coordinationSettings, type CoordinationConfig } from '../../../common/config/schema.ts';
+import { listsOtherServers } from '../../../common/config/voter-settings.ts';
+import { systemMemoryBytes } from '../../../common/io/resources.ts';
+import { ownPlaceOf } from '../../io/own-address.ts';
 
-export function childArguments({
-  host,
-  logFormat,
-  logLevel,
-  allowFlush,
-  pipelineOrder,
-  translateScripts,
-  sockets,
-  memoryLimitBytes,
-  secretFile,
-  protectedMode,
-  tlsCert,
-  tlsKey,
-  tlsClientCa,
-  tlsOnly,
-  sentinelName,
-  zone,
-}: CoordinationConfig): readonly string[] {
+export function childArguments(config: CoordinationConfig, servers: readonly Address[]): readonly string[] {
+  const { host, zone, secretFile, protectedMode, tlsCert, tlsKey, tlsClientCa, tlsOnly } = config;
+  const { logFormat, logLevel, allowFlush, pipelineOrder, translateScripts, sockets, sentinelName } = config;
   return [
-    ...(host === coordinationSettings.host.preset ? [] : ['--host', host, ...advertiseArguments(host)]),
+    ...servers.flatMap((server) => ['--coordination', formatAddress(server)]),
+    ...(host === coordinationSettings.host.preset
+      ? []
+      : ['--host', host, '--advertise', advertisedHostOf(config)]),
     ...(zone === undefined ? [] : ['--zone', zone]),
-    ...(memoryLimitBytes === 0 ? [] : ['--memory-limit', `${memoryLimitBytes}`]),
     ...fileArguments('--secret-file', secretFile),
     ...fileArguments('--tls-cert', tlsCert),
     ...fileArguments('--tls-key', tlsKey),
@@ -54,24 +44,35 @@ export function childArguments({
     sentinelName.join(','),
     '--sockets',
     sockets,
-    // Let the system choose the port; clients learn it from the cluster. A fixed port often collides with a second
-    // cluster on this host, whose ports are 1000 higher.
-    '--read-port',
-    '0',
-    // All slaves stop together with this server, so no slave is left to take over their partitions.
-    '--drain-timeout',
-    '0',
+    '--memory-limit',
+    `${memoryShareOf(config)}`,
+    ...(listsOtherServers(config) ? [] : OF_ONE_MACHINE),
   ];
 }
 
 const fileArguments = (option: string, file: string | undefined): readonly string[] =>
   file === undefined ? [] : [option, resolve(file)];
 
-/** A wildcard address cannot be dialled, so slaves bound to it advertise this host's first non-loopback address. */
-function advertiseArguments(host: string): readonly string[] {
-  if (!isAnyHost(host) || process.env['PIAZZA_ADVERTISE'] !== undefined) return [];
+/** The host at which others reach the slaves. A wildcard address cannot be dialled. */
+export function advertisedHostOf(config: CoordinationConfig): string {
+  const { host, advertise, coordination } = config;
+  if (!isAnyHost(host)) return host;
   const outward = Object.values(networkInterfaces())
     .flat()
     .find((address) => address?.family === 'IPv4' && !address.internal);
-  return ['--advertise', outward?.address ?? dialHost(host)];
+  const listed = coordination[ownPlaceOf(config).place];
+  return advertise ?? listed?.host ?? outward?.address ?? dialHost(host);
 }
+
+/** Without `--memory-limit`, the slaves share the machine's memory evenly. Each would otherwise count on all of it. */
+const memoryShareOf = ({ memoryLimitBytes, withSlaves }: CoordinationConfig): number =>
+  memoryLimitBytes || Math.floor(systemMemoryBytes / Math.max(1, withSlaves));
+
+/** The options for slaves whose cluster stops together with this server. */
+const OF_ONE_MACHINE = [
+  // Let the system choose the port; clients learn it from the cluster. A fixed port often collides with a second
+  // cluster on this host, whose ports are 1000 higher.
+  ['--read-port', '0'],
+  // No slave is left to take over the partitions.
+  ['--drain-timeout', '0'],
+].flat();

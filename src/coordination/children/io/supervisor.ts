@@ -13,7 +13,6 @@
  *   2. After `stop` has resolved, no child runs, and no child is restarted.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 import { CONFIG_OPTION, coordinationSettings } from '../../../common/config/schema.ts';
@@ -24,23 +23,27 @@ import { PARENT_FD_VARIABLE } from '../../../common/io/process.ts';
 import { afterDeath, newborn } from '../restart-policy.ts';
 import { LineSplitter, prefixedLine, readyPortOf } from './output.ts';
 
-/** How long slaves may take to stop before they are killed. Shorter than this process's own shutdown timeout. */
+/** How long slaves may take to stop, after any handover, before they are killed. Shorter than this process's own shutdown timeout. */
 const STOP_TIMEOUT_MS = 5_000;
 
 /** The first descriptor after standard input, output and error. */
 const PARENT_FD = 3;
 
+export interface Child {
+  readonly id: string;
+  /** 0: the system picks one. */
+  readonly port: number;
+  readonly dir: string;
+}
+
 export interface SuperviseOptions {
-  /** The port of each slave, s1 first. 0: the system picks one. */
-  readonly ports: readonly number[];
+  readonly children: readonly Child[];
   /** An extra delay before a slave that died is restarted, on top of the backoff. */
   readonly restartAfterMs: number;
-  /** `HOST:PEER_PORT` of the coordination server, as the slaves dial it. */
-  readonly coordination: string;
-  /** The parent of the slaves' directories, which are named by their ids. */
-  readonly dirParent: string;
-  /** Options for every slave, such as `--host` and `--log-format`. */
-  readonly extraArgs?: readonly string[];
+  /** Options for every slave, such as `--coordination` and `--log-format`. */
+  readonly args: readonly string[];
+  /** How long a stopping slave may take to hand over its partitions. Default: no time. */
+  readonly handoverMs?: number;
   readonly log: Log;
   /** Called whenever a slave is ready, also after a restart. */
   readonly onStarted: (id: string, pid: number, port: number) => void;
@@ -62,7 +65,7 @@ export interface Slaves {
 }
 
 export function superviseSlaves(options: SuperviseOptions): Slaves {
-  const nannies = options.ports.map((port, index) => new ChildSupervisor(options, index, port));
+  const nannies = options.children.map((child) => new ChildSupervisor(options, child));
   for (const supervisor of nannies) supervisor.start();
   return {
     running: () => nannies.filter(({ isRunning }) => isRunning).map(({ id }) => id),
@@ -75,7 +78,7 @@ export function superviseSlaves(options: SuperviseOptions): Slaves {
 /** Runs one slave, and restarts it when it exits. */
 class ChildSupervisor {
   readonly id: string;
-  readonly #port: number;
+  readonly #args: readonly string[];
   readonly #options: SuperviseOptions;
   #child: ChildProcess | undefined;
   #history = newborn;
@@ -83,10 +86,10 @@ class ChildSupervisor {
   #stopping: Promise<void> | undefined;
   #stopped: () => void = () => undefined;
 
-  constructor(options: SuperviseOptions, index: number, port: number) {
-    this.id = `s${index + 1}`;
+  constructor(options: SuperviseOptions, { id, port, dir }: Child) {
+    this.id = id;
     this.#options = options;
-    this.#port = port;
+    this.#args = ['--id', id, '--port', `${port}`, '--dir', dir, ...options.args];
   }
 
   get isRunning(): boolean {
@@ -96,7 +99,7 @@ class ChildSupervisor {
   start(): void {
     const { slaveMain = defaultSlaveMain() } = this.#options;
     const startedAt = performance.now();
-    const args = [...ownNodeOptions(), slaveMain, ...this.#args()];
+    const args = [...ownNodeOptions(), slaveMain, ...this.#args];
     const child = startPrompt(() =>
       spawn(process.execPath, args, {
         stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
@@ -128,7 +131,7 @@ class ChildSupervisor {
     clearTimeout(this.#restart);
     const child = this.#child;
     if (child === undefined) return Promise.resolve();
-    const { log, stopTimeoutMs = STOP_TIMEOUT_MS } = this.#options;
+    const { log, handoverMs = 0, stopTimeoutMs = STOP_TIMEOUT_MS + handoverMs } = this.#options;
     child.kill('SIGTERM');
     const kill = setTimeout(() => {
       log.warn(`${this.id} did not stop within ${stopTimeoutMs} ms and was killed`);
@@ -140,13 +143,6 @@ class ChildSupervisor {
         resolve();
       };
     });
-  }
-
-  #args(): readonly string[] {
-    const { coordination, dirParent, extraArgs = [] } = this.#options;
-    const dir = join(dirParent, this.id);
-    const own = ['--id', this.id, '--port', String(this.#port), '--coordination', coordination, '--dir', dir];
-    return [...own, ...extraArgs];
   }
 
   #listen(child: ChildProcess): void {

@@ -42,6 +42,9 @@ const noFile =
   'This Redis instance is not configured to use an ACL file. Start the coordination server with --users-file, ' +
   'or use ACL SETUSER: its users are kept';
 
+const onlyGateway =
+  'this server is only a gateway, and has no users file: send this to a coordination server';
+
 const noSecret =
   'a password protects nothing as long as anybody can pass for a server of the cluster: give all servers the same --secret-file first';
 
@@ -76,7 +79,10 @@ interface UsersFilesDeps {
 }
 
 interface Files extends Partial<
-  Pick<CoordinationConfig, 'password' | 'passwordFile' | 'usersFile' | 'secretFile' | 'coordination'>
+  Pick<
+    CoordinationConfig,
+    'password' | 'passwordFile' | 'usersFile' | 'secretFile' | 'coordination' | 'gatewayOnly'
+  >
 > {
   /** The users defined by the `requirepass` and `user` directives of a `piazza-server`. */
   readonly usersChange?: DeclaredUsers | undefined;
@@ -167,7 +173,7 @@ export class UsersFiles {
     if (request.kind === 'set' && this.#wouldProtectNothing(request)) return noSecret;
     if (request.kind === 'set' || request.kind === 'delete') return this.#deps.order(request, by);
     const { usersFile } = this.#files;
-    if (usersFile === undefined) return noFile;
+    if (usersFile === undefined) return this.#files.gatewayOnly === 'yes' ? onlyGateway : noFile;
     try {
       if (request.kind === 'load')
         return await this.#load(changeOf(usersFile, this.#files, this.#deps.users()), by);

@@ -29,9 +29,9 @@ const busy: Readonly<Record<ScriptKind, Failure>> = {
   ),
 };
 
-/** The long-running script that makes this server busy. Scripts on other servers count only in standalone mode. */
+/** The long-running script that makes this server busy. Scripts on other servers count only in one Redis. */
 const runningScriptOf = ({ pubsub, standalone }: BusyDeps): LongScript | undefined =>
-  pubsub.scripts.running(standalone !== undefined);
+  pubsub.scripts.running(standalone !== undefined && standalone.isRing !== true);
 
 /**
  * The BUSY error, if this command is refused now. A client with unanswered commands waits instead: the running script

@@ -1,5 +1,5 @@
 /**
- * SAVE, BGSAVE, BGREWRITEAOF and LASTSAVE. Only `piazza-server` writes dumps (`server/saving`).
+ * SAVE, BGSAVE, BGREWRITEAOF and LASTSAVE. `piazza-server` and `coordination-server` write dumps (`redis/frontend/saving`).
  *
  * Invariant: a dump starts only after the client's earlier commands are answered, so it includes their writes.
  */
@@ -33,9 +33,7 @@ type DumpCommand = (
 ) => Reply;
 
 const notHere = (name: string): Failure =>
-  new Failure(
-    `ERR unknown command '${name}': only piazza-server writes dumps, so use redis-cli --rdb FILE or piazza-client backup FILE`,
-  );
+  new Failure(`ERR unknown command '${name}': a slave writes no dumps, so send this to a gateway`);
 
 export const asksForDump = (name: string): boolean =>
   name === 'save' || name === 'bgsave' || name === 'bgrewriteaof';

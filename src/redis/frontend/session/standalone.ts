@@ -15,6 +15,8 @@ export interface Standalone {
   readonly master: Address | undefined;
   /** The addresses of the other replicas' read-only ports. */
   readonly replicas: readonly Address[];
+  /** Whether a ring only presents itself so. A long script then holds up one slave, and not the whole cluster. */
+  readonly isRing?: boolean;
 }
 
 export const noCluster = new Failure('ERR This instance has cluster support disabled');

@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path';
 
 import type { Log } from '../../../common/io/log.ts';
 import { codeOf, messageOf } from '../../../common/util/thrown.ts';
-import { isPartOf, MANIFEST_ENDING } from '../aof-names.ts';
+import { isPartOf, MANIFEST_ENDING } from '../../../redis/dumps/aof-names.ts';
 import { ageOf, type FilesAge } from './age.ts';
 
 const LOADED = 'loaded';

@@ -7,16 +7,16 @@
  *     master.pid    the process id of the master, while there is one
  *     machine-1/    a machine's `--dir`, with its log in server.log
  */
-import { randomBytes } from 'node:crypto';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 import type { ServerConfig } from '../../../common/config/schema.ts';
+import { kept } from '../../../common/io/kept-file.ts';
+import { makeSecret } from '../../../common/io/local-secret.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import { makeDirectory } from '../../../storage/io/node-files.ts';
 import { placesAbove, type ServerLocation } from '../../../testing/io/servers.ts';
 import { HOST } from '../../../testing/plan.ts';
-import { kept } from '../../io/home.ts';
 
 export const folderOf = ({ dir }: ServerConfig): string => resolve(dir, 'local');
 
@@ -25,7 +25,7 @@ export function prepareFolder(config: ServerConfig): void {
   const folder = folderOf(config);
   try {
     makeDirectory(folder, 0o700);
-    kept(join(folder, 'secret'), () => randomBytes(32).toString('base64'));
+    makeSecret(join(folder, 'secret'));
     const port = kept(join(folder, 'port'), () => `${config.port}`);
     if (port !== `${config.port}`) throw new Error(`its cluster needs --port ${port}`);
   } catch (error) {

@@ -1,11 +1,10 @@
 /** Writes a dump to its temporary file. Writing fails rather than use disk space that the store needs. */
-import { open, statfs } from 'node:fs/promises';
+import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 import type { Sink } from '../../../transfer/context.ts';
-import { spaceOf } from '../../../common/disk-space.ts';
-import { bytesText } from '../../../common/text/amounts.ts';
 import type { DumpFile } from '../../../gateway/io/backup-child.ts';
+import { checkRoom } from '../../../gateway/io/saving/publishing.ts';
 
 /** The number of bytes written between checks of the free space. */
 const LOOK_BYTES = 4 << 20;
@@ -14,15 +13,6 @@ const LOOK_BYTES = 4 << 20;
  * The bytes between fsyncs. This bounds the dirty data that an fsync of a write-ahead log on the same disk waits for.
  */
 const FLUSH_BYTES = 16 << 20;
-
-/** Rejects if writing `bytes` would leave less than `spareBytes` free. */
-export async function checkRoom(dir: string, bytes: number, spareBytes: number): Promise<void> {
-  const { freeBytes } = spaceOf(await statfs(dir));
-  if (spareBytes > 0 && freeBytes - bytes < spareBytes)
-    throw new Error(
-      `only ${bytesText(freeBytes)} of the disk are free, and writes need ${bytesText(spareBytes)}`,
-    );
-}
 
 /** After a failure, the caller must remove the file. */
 export async function openDumpSink(wanted: DumpFile): Promise<Sink> {

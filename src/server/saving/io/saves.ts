@@ -1,10 +1,9 @@
 /**
- * The I/O layer of `saver.ts`: writes a dump and moves it into place. Dumps run in the same kind of child process as
+ * The dumps of `piazza-server`, for its `Saver`: writes a dump and moves it into place. Dumps run in the same kind of child process as
  * `redis-cli --rdb`, to spare this thread and heap. Only the dump at shutdown runs here, since an upgrade may have
  * replaced the child's program by then. It is read from the cluster, or from the store of the stopped slave.
  */
 import { once } from 'node:events';
-import { stat, statfs } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { RefusedError } from '../../../client/errors.ts';
@@ -12,24 +11,19 @@ import { idleClock, now } from '../../../common/io/clock.ts';
 import type { Log } from '../../../common/io/log.ts';
 import { TOO_MANY_BACKUPS } from '../../../common/message/snapshot.ts';
 import { keepsExpired } from '../../../common/move.ts';
-import { spaceOf } from '../../../common/disk-space.ts';
 import type { Instant } from '../../../common/time.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import { type BackupJob, type DumpFile, writeDumpFile } from '../../../gateway/io/backup-child.ts';
+import { Publisher } from '../../../gateway/io/saving/publishing.ts';
+import type { Places, SavedFiles } from '../../../gateway/io/saving/saved-files.ts';
+import { Saver } from '../../../redis/frontend/saving/saver.ts';
+import { pointsIn } from '../../../redis/frontend/saving/schedule.ts';
 import type { Live } from '../../../redis/settings/settings.ts';
-import { reserveOf } from '../../../slave/io/disk-space.ts';
 import type { RunningSlave } from '../../../slave/io/running-slave.ts';
 import type { WholeCopy } from '../../../slave/serving/backup/whole-copy.ts';
 import type { RedisSettings } from '../../config/redis-settings.ts';
 import type { OwnClient } from '../../io/own-client.ts';
-import { Saver, type Targets } from '../saver.ts';
-import { pointsIn } from '../schedule.ts';
-import { checkRoom } from './dump-sink.ts';
-import { type Places, SavedFiles } from './saved-files.ts';
 import { writeStoreDump } from './store-dump.ts';
-
-/** The disk space that a dump leaves free, as a multiple of the reserve below which the slave refuses writes. */
-const SPARE_RESERVES = 1.5;
 
 /** How long the cluster may be silent during the dump at shutdown: longer than a usual failover. */
 const SILENCE_MS_MAX = 3_000;
@@ -70,6 +64,7 @@ interface Options {
 export class Saves {
   readonly saver: Saver;
   readonly #options: Options;
+  readonly #publisher: Publisher;
   #source: SaveDeps | undefined;
   /** Ends all dumps from the cluster, once the stop has given that up. */
   readonly #unreadable = new AbortController();
@@ -78,8 +73,9 @@ export class Saves {
   #owedSince: Instant | undefined;
 
   constructor(options: Options) {
-    const { redis, machines } = options;
+    const { places, redis, machines, log } = options;
     this.#options = options;
+    this.#publisher = new Publisher(places, () => this.#needed.clients.forDumps.storeId, log);
     const settings = {
       points: pointsIn(redis.save),
       isAppendOnly: redis.appendonly === 'yes',
@@ -96,7 +92,9 @@ export class Saves {
       write: (targets, isLast, then) => {
         const stopping = new AbortController();
         const signal = AbortSignal.any([stopping.signal, this.#unreadable.signal]);
-        this.#ended = this.#attempt(targets, isLast, signal).then(then);
+        this.#ended = this.#publisher
+          .attempt(targets, signal, (file) => this.#write(file, isLast, signal))
+          .then(then);
         return () => stopping.abort();
       },
       pauseWrites: () => this.#source?.clients.forDumps.pauseWrites() ?? (() => undefined),
@@ -183,7 +181,7 @@ export class Saves {
     this.#unreadable.abort();
     await this.#ended;
     try {
-      await this.#publish(this.saver.lastTargets, (file) =>
+      await this.#publisher.publish(this.saver.lastTargets, (file) =>
         writeStoreDump(file, { ...copy, home: places.home, log }),
       );
       log.info(`DB saved on disk, in ${places.dir}, from this machine's replica`);
@@ -198,7 +196,7 @@ export class Saves {
       this.#options.log.warn(
         `${path} is not loaded over this machine's data, and is kept as ${kept}. It may be older than the cluster's data: if it is a backup that you want back, see "piazza-client restore --help"`,
       );
-    const files = this.#filesOf(this.#needed, isNew ? undefined : warn);
+    const files = this.#publisher.files(isNew ? undefined : warn);
     await files.keepDump().catch((error: unknown) => {
       this.#options.log.warn(
         `cannot back up the existing dump now; it will be backed up when it is replaced: ${messageOf(error)}`,
@@ -212,37 +210,11 @@ export class Saves {
     return this.#source;
   }
 
-  #filesOf({ clients }: SaveDeps, onKept?: (path: string, kept: string) => void): SavedFiles {
-    const { places, log } = this.#options;
-    return new SavedFiles(places, clients.forDumps.storeId, {
-      onKept: onKept ?? ((path, kept) => log.info(`${path} is kept as ${kept}`)),
-      checkRoom: async (bytes) => checkRoom(places.dir, bytes, await this.#spareBytes()),
-    });
-  }
-
-  /** Resolves with the reason for a failure, or undefined on success. */
-  async #attempt(targets: Targets, isLast: boolean, signal: AbortSignal): Promise<string | undefined> {
-    const { places, log } = this.#options;
-    try {
-      await this.#write(targets, isLast, signal);
-      log.info(`DB saved on disk, in ${places.dir}`);
-      return undefined;
-    } catch (error) {
-      if (signal.aborted) return 'it was cancelled';
-      log.warn(`no dump was written to ${places.dir}: ${messageOf(error)}`);
-      return messageOf(error);
-    }
-  }
-
-  async #write(targets: Targets, isLast: boolean, signal: AbortSignal): Promise<void> {
-    signal.throwIfAborted();
-    await this.#publish(targets, async (file) => {
-      const source = this.#needed;
-      if (this.#options.machines > 1) await untilReadable(source, signal, READABLE_MS);
-      await untilAborted(source.onDump(), signal);
-      await (isLast ? this.#saveInTurn(file, signal) : writeDumpFile({ file, ...source.job() }, signal));
-      signal.throwIfAborted();
-    });
+  async #write(file: DumpFile, isLast: boolean, signal: AbortSignal): Promise<void> {
+    const source = this.#needed;
+    if (this.#options.machines > 1) await untilReadable(source, signal, READABLE_MS);
+    await untilAborted(source.onDump(), signal);
+    await (isLast ? this.#saveInTurn(file, signal) : writeDumpFile({ file, ...source.job() }, signal));
   }
 
   /** Each attempt begins anew, since dumps that kept some snapshots while waiting could block each other. */
@@ -258,31 +230,6 @@ export class Saves {
       if (tries === 1) this.#options.log.info('the last dump waits for other dumps or backups to finish');
       await pause(ASK_EVERY_MS * (1 + Math.random()), undefined, { signal });
     }
-  }
-
-  /** Has `write` fill the temporary file, and moves that into place. */
-  async #publish(targets: Targets, write: (file: DumpFile) => Promise<void>): Promise<void> {
-    const files = this.#filesOf(this.#needed);
-    // A crash may have left a temporary file.
-    await files.removeTemporary();
-    const file = {
-      path: files.temporary,
-      spareBytes: await this.#spareBytes(),
-      family: await files.family(),
-    };
-    await checkRoom(this.#options.places.dir, 0, file.spareBytes);
-    try {
-      await write(file);
-      await files.publish(targets);
-    } finally {
-      await files.removeTemporary();
-    }
-  }
-
-  async #spareBytes(): Promise<DumpFile['spareBytes']> {
-    const { dir, home } = this.#options.places;
-    if ((await stat(dir)).dev !== (await stat(home)).dev) return 0;
-    return SPARE_RESERVES * reserveOf(spaceOf(await statfs(dir)).totalBytes);
   }
 }
 

@@ -3,11 +3,10 @@ import { constants, existsSync, rmSync, statfsSync } from 'node:fs';
 import { type FileHandle, mkdir, open, readdir, rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { type FileSystemStats, spaceOf } from '../../../common/disk-space.ts';
+import { reserveOf, type FileSystemStats, spaceOf } from '../../../common/disk-space.ts';
 import { awaited } from '../../../storage/io/promises.ts';
 import { checkNotInUse } from '../../../storage/lmdb/io/directory-lock.ts';
 import type { CacheFiles } from '../../search/cache/cache-files.ts';
-import { reserveOf } from '../disk-space.ts';
 
 /** The disk space that the cache leaves free, as a multiple of the reserve below which client writes are refused. */
 const SPARE_RESERVES = 2;

@@ -6,12 +6,11 @@ import type { Log } from '../../../common/io/log.ts';
 import { RateLimitedLog } from '../../../common/io/rate-limited-log.ts';
 import { checkNotInUse } from '../../../storage/lmdb/io/directory-lock.ts';
 import { writeAll } from '../../../storage/whole-writes.ts';
-import { spaceOf } from '../../../common/disk-space.ts';
+import { reserveOf, spaceOf } from '../../../common/disk-space.ts';
 import { allocate } from '../../../common/util/large-buffers.ts';
 import { slicesOf } from '../../../common/util/slices.ts';
 import { codeOf, messageOf } from '../../../common/util/thrown.ts';
 import type { BacklogFiles } from '../../log/backlog.ts';
-import { reserveOf } from '../disk-space.ts';
 import type { OpenFile } from '../../../storage/platform.ts';
 import { openFile } from '../../../storage/io/node-files.ts';
 

@@ -5,7 +5,7 @@
  *     dump.rdb                           the dump
  *     appendonlydir/                     a manifest, and the same dump as its base; before Redis 7 only appendonly.aof
  *     dump.rdb.before-piazza, …          backups of foreign files
- *     piazza-server/saved                the store's id, and the length and checksum of each dump that it wrote
+ *     saved, in the server's own folder  the store's id, and the length and checksum of each dump that it wrote
  *
  * Invariants
  *   1. Each target path holds either a complete new dump or its previous content.
@@ -34,11 +34,11 @@ import { dirname, join } from 'node:path';
 
 import { codeOf } from '../../../common/util/thrown.ts';
 import type { Family } from '../../../redis/rdb/header.ts';
-import { isPartOf } from '../../loading/aof-names.ts';
-import type { Targets } from '../saver.ts';
+import { isPartOf } from '../../../redis/dumps/aof-names.ts';
+import type { Targets } from '../../../redis/frontend/saving/saver.ts';
 
 export interface Places {
-  /** The server's own data folder, `piazza-server`. */
+  /** The server's own data folder, which has the file `saved`. */
   readonly home: string;
   readonly dir: string;
   readonly dbfilename: string;

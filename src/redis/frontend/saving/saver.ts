@@ -10,11 +10,11 @@
  *   2. Every request gets a dump that begins after it. A running scheduled dump is cancelled to make way.
  *   3. LASTSAVE and the count of unsaved changes are updated only once the dump has been renamed into place.
  */
-import { Failure, OK, type Reply, Simple } from '../../common/reply.ts';
-import type { Clock } from '../../common/runner.ts';
-import { echoing } from '../../redis/resp/errors.ts';
-import type { InfoField } from '../../redis/frontend/info/info.ts';
-import type { LastDump, Saving } from '../../redis/frontend/session/saving.ts';
+import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
+import type { Clock } from '../../../common/runner.ts';
+import { echoing } from '../../resp/errors.ts';
+import type { InfoField } from '../info/info.ts';
+import type { LastDump, Saving } from '../session/saving.ts';
 import { APPEND_ONLY_POINT, isDue, restMsAfter, type SavePoint } from './schedule.ts';
 
 /** Where a dump is written: to `dbfilename`, as the base of the append-only file, or both. */

@@ -1,7 +1,8 @@
 /** What writes add to `rdb_changes_since_last_save`. The figures are those of Valkey 9.1. */
 import { expect } from 'chai';
 
-import { ChangeCount } from '../../../../src/slave/serving/backup/change-count.ts';
+import { ChangeCount } from '../../../../src/redis/frontend/saving/change-count.ts';
+import { knownDataOf } from '../../../../src/slave/serving/backup/known-data.ts';
 import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
 import { SlaveDispatcher } from '../../../support/fakes/slave-dispatcher.ts';
 
@@ -12,9 +13,9 @@ describe('the count of changes', () => {
     if (blocking !== undefined)
       new DispatcherClient(dispatcher.commands.dispatcher, { id: 99 }).say(blocking);
     dispatcher.say('PING');
-    const before = count.of(dispatcher.bench.state);
+    const before = count.of(knownDataOf(dispatcher.bench.state));
     dispatcher.say(...lines);
-    return count.of(dispatcher.bench.state) - before;
+    return count.of(knownDataOf(dispatcher.bench.state)) - before;
   }
 
   it('has each write of a pipeline to one key', () => {

@@ -1,11 +1,11 @@
 /** When a machine writes a dump, and what it says about that. */
 import { expect } from 'chai';
 
-import { Failure, OK, type Reply, Simple } from '../../../src/common/reply.ts';
-import { instant, stamp } from '../../../src/common/time.ts';
-import { type Beginning, Saver, type Targets } from '../../../src/server/saving/saver.ts';
-import { pointsIn } from '../../../src/server/saving/schedule.ts';
-import { HandClock } from '../../support/fakes/hand-clock.ts';
+import { Failure, OK, type Reply, Simple } from '../../../../src/common/reply.ts';
+import { instant, stamp } from '../../../../src/common/time.ts';
+import { type Beginning, Saver, type Targets } from '../../../../src/redis/frontend/saving/saver.ts';
+import { pointsIn } from '../../../../src/redis/frontend/saving/schedule.ts';
+import { HandClock } from '../../../support/fakes/hand-clock.ts';
 
 interface Write {
   readonly targets: Targets;

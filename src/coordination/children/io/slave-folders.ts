@@ -1,0 +1,65 @@
+/**
+ * What a server keeps for the slaves of `--with-slaves`, beside its own `--dir`:
+ *
+ *     s1/, s2/, …     the slaves' directories
+ *     s1.id           the slave's id, if that is not `s1`; it survives a change of the machine's address
+ *     s1.drained      marks a slave that has left the cluster, and is not started again
+ *     local-secret    see `common/io/local-secret.ts`
+ */
+import { randomInt } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+
+import { PORT_MAX } from '../../../common/address.ts';
+import { makesLocalSecret, slavePortsOf } from '../../../common/config/relations.ts';
+import type { CoordinationConfig } from '../../../common/config/schema.ts';
+import { listsOtherServers } from '../../../common/config/voter-settings.ts';
+import { kept } from '../../../common/io/kept-file.ts';
+import { localSecretOf, makeSecret } from '../../../common/io/local-secret.ts';
+import { uniqueNameOf } from '../../../common/io/slave-names.ts';
+import { messageOf } from '../../../common/util/thrown.ts';
+import { makeDirectory } from '../../../storage/io/node-files.ts';
+import { advertisedHostOf } from './arguments.ts';
+import type { Child } from './supervisor.ts';
+
+export const drainedFileOf = ({ dir }: Child): string => `${dir}.drained`;
+
+/** Makes the local secret if this server needs one. Throws with a message for the user. */
+export function prepareSecret(config: CoordinationConfig): void {
+  if (config.secretFile === undefined && makesLocalSecret(config))
+    besideDir(config, () => makeSecret(localSecretOf(config.dir)));
+}
+
+/** The slaves of these options, also the drained ones. Throws with a message for the user. */
+export const childrenOf = (config: CoordinationConfig): readonly Child[] =>
+  slavePortsOf(config).map((port, index) =>
+    besideDir(config, (parent) => {
+      const folder = `s${index + 1}`;
+      const dir = join(parent, folder);
+      const idFile = `${dir}.id`;
+      // Every machine runs the same command, so new slaves are named by their addresses. No slave is ever renamed.
+      const isNamed = existsSync(idFile) || (listsOtherServers(config) && !existsSync(dir));
+      return { id: isNamed ? kept(idFile, () => newIdOf(config, port)) : folder, port, dir };
+    }),
+  );
+
+/** If the system chooses the port, a number that is no port takes its place. */
+function newIdOf(config: CoordinationConfig, port: number): string {
+  const own = { host: advertisedHostOf(config), port: port || randomInt(PORT_MAX + 1, 2 ** 32) };
+  return uniqueNameOf(
+    own,
+    config.coordination.map(({ host }) => ({ host, port: own.port })),
+  );
+}
+
+function besideDir<Result>({ dir }: CoordinationConfig, use: (parent: string) => Result): Result {
+  const parent = dirname(resolve(dir));
+  try {
+    makeDirectory(parent, 0o700);
+    return use(parent);
+  } catch (error) {
+    throw new Error(`cannot use ${parent} (${messageOf(error)}): choose another directory with --dir`, {
+      cause: error,
+    });
+  }
+}

@@ -1,0 +1,96 @@
+/** A ring that presents itself as one Redis, and the options that the ring of `npm start` takes without a secret. */
+import { chownSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { expect } from 'chai';
+
+import { askOnce } from '../../support/clients/asking.ts';
+import { freePort } from '../../support/processes/free-port.ts';
+import { Program, type ProgramName, until } from '../../support/processes/program.ts';
+
+describe('a ring on one machine', function () {
+  this.timeout(60_000);
+  let dir = '';
+  let programs: Program[] = [];
+
+  beforeEach(() => {
+    dir = mkdtempSync(join(tmpdir(), 'piazza-mode-'));
+    programs = [];
+  });
+
+  afterEach(async () => {
+    for (const program of programs) program.signal('SIGTERM');
+    await Promise.all(programs.map(({ ended }) => ended));
+    rmSync(dir, { recursive: true });
+  });
+
+  function run(name: ProgramName, ...args: readonly string[]): Program {
+    programs.push(new Program(name, args));
+    return programs.at(-1);
+  }
+
+  async function start(name: ProgramName, ...args: readonly string[]): Promise<{ port: number }> {
+    const program = run(name, '--port', '0', '--dir', join(dir, 'server'), ...args);
+    return { port: Number(/ port=(\d+)/.exec(await program.line('ready '))[1]) };
+  }
+
+  for (const [name, ...args] of [
+    ['coordination-server', '--with-slaves', '2'],
+    ['piazza-server', '--partitions', '4'],
+  ])
+    it(`presents itself as one Redis at ${name}, where the tools still work`, async () => {
+      const at = await start(name, ...args, '--gateway-mode', 'standalone');
+      await until('written', async () => (await askOnce(at, 'MSET a 1 b 2 c 3')) === '+OK');
+      expect(await askOnce(at, 'INFO'))
+        .to.include('redis_mode:standalone')
+        .and.include('cluster_enabled:0');
+      expect(await askOnce(at, 'HELLO 2')).to.include('standalone');
+      for (const line of ['CLUSTER INFO', 'CLUSTER SLOTS', 'CLUSTER NODES'])
+        expect(await askOnce(at, line)).to.equal('-ERR This instance has cluster support disabled');
+      expect(await askOnce(at, 'MULTI', 'INCR a', 'RENAME b d', 'DBSIZE', 'EXEC')).to.equal('*3 :2 +OK :3');
+
+      const tool = async (...words: string[]): Promise<void> => {
+        const client = run('piazza-client', '--connect', `127.0.0.1:${at.port}`, ...words);
+        expect((await client.ended).status, client.tail).to.equal(0);
+      };
+      await tool('backup', join(dir, 'backup.rdb'));
+      await askOnce(at, 'FLUSHALL');
+      await tool('restore', join(dir, 'backup.rdb'));
+      expect(await askOnce(at, 'MGET a c d')).to.equal('*3 $1 2 $1 3 $1 2');
+    });
+
+  it('takes a file of users with no secret given', async () => {
+    const file = join(dir, 'users.acl');
+    writeFileSync(file, 'user default off\nuser app on >sesame ~* &* +@all\n', { mode: 0o600 });
+    const at = await start('coordination-server', '--with-slaves', '1', '--users-file', file);
+    await until('written', async () => (await askOnce(at, 'AUTH app sesame', 'SET a 1')) === '+OK');
+    expect(await askOnce(at, 'GET a')).to.match(/^-NOAUTH/);
+    expect(await askOnce(at, 'AUTH app sesame', 'SAVE')).to.equal('+OK');
+  });
+
+  it('refuses a gateway that is listed among the servers', async () => {
+    const port = `${await freePort()}`;
+    const args = ['--gateway-only', 'yes', '--peer-port', port, '--coordination', `127.0.0.1:${port}`];
+    const gateway = run('coordination-server', '--port', '0', '--dir', join(dir, 'server'), ...args);
+    expect((await gateway.ended).status).to.equal(1);
+    expect(gateway.tail).to.include(`take 127.0.0.1:${port} out of the list`);
+  });
+
+  (process.getuid?.() === 0 ? it : it.skip)('trusts no local secret of another user', async () => {
+    const file = join(dir, 'local-secret');
+    writeFileSync(file, 'x'.repeat(40), { mode: 0o640 });
+    chownSync(file, 4242, 0);
+    const server = run(
+      'coordination-server',
+      '--with-slaves',
+      '1',
+      '--port',
+      '0',
+      '--dir',
+      join(dir, 'server'),
+    );
+    expect((await server.ended).status).to.equal(1);
+    expect(server.tail).to.include('belongs to another user');
+  });
+});
