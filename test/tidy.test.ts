@@ -425,7 +425,7 @@ describe('the house', () => {
     it('have lines of at most 120 characters', () => {
       const long = prose.flatMap((page) =>
         textOf(page)
-          .replace(/^```[^]*?^```$|(?<=\n\n)( {4}.*\n)+|^\|.*/gm, '')
+          .replace(/^ *```[^]*?^ *```$|(?<=\n\n)( {4}.*\n)+|^\|.*/gm, '')
           .split('\n')
           .filter((line) => line.length > 120)
           .map((line) => `${page}: ${line}`),

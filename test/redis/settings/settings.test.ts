@@ -132,7 +132,7 @@ describe('the settings of a server', () => {
       /^maxmemory-policy: it changes the whole cluster/,
     );
     expect(set('save', '900 1 300 10')).to.match(/^save: only piazza-server writes dumps on a schedule/);
-    expect(set('requirepass', 'x')).to.match(/^requirepass: use ACL SETUSER/);
+    expect(set('requirepass', 'x')).to.match(/^requirepass: send this to a gateway/);
     expect(get('requirepass', 'maxmemory')).to.deep.equal({ maxmemory: '0', requirepass: '' });
     settings = new Settings([['appendonly', 'no']]);
     expect(set('appendonly', 'yes')).to.match(/^appendonly: start the slaves with --storage lmdb/);

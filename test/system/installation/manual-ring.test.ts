@@ -105,6 +105,8 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
     const ring = await npmStart();
     await withSlaves(3);
     await fill();
+    for (const command of ['CONFIG SET requirepass sesame', 'BGSAVE'])
+      expect(await ask(command, undefined, 7001)).to.include('send this to a gateway');
     expect(await ask('CONFIG SET requirepass sesame')).to.equal('OK');
     for (const port of [7000, 7002]) expect(await ask('GET k1', undefined, port)).to.match(/^NOAUTH/);
     password = 'sesame';
