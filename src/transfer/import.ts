@@ -1,5 +1,5 @@
 /**
- * Stores every line of an NDJSON file.
+ * Stores every record of an NDJSON file, or of a JSON array. An element of an array counts as a line.
  *
  * The import stops at the first line that cannot be read or stored, waits for the writes in flight, and reports how far
  * it got. Its writes are idempotent, so an import that stopped may be run again.
@@ -10,8 +10,10 @@ import { invariant } from '../common/invariant.ts';
 import { DamagedText, isUtf8, NOT_UTF8 } from '../common/io/plain-text.ts';
 import type { Context, Report, ByteSource } from './context.ts';
 import { ExportTally } from './files/export-marks.ts';
-import { linesOf, LineTooLong } from './files/lines.ts';
-import { isWithoutRecord, type ParsedRecord, parseRecord } from './files/ndjson.ts';
+import { BrokenJson, type FilePlace } from './files/json-splitter.ts';
+import { LineTooLong } from './files/lines.ts';
+import { type ParsedRecord, parseRecord } from './files/ndjson.ts';
+import { recordTextsOf } from './files/record-texts.ts';
 import { isIndex } from './indexes/differences.ts';
 import { loadCatalog } from './indexes/loading.ts';
 import { type Item, nameOf } from './load/batches.ts';
@@ -48,7 +50,11 @@ class Importer {
   readonly #progress: ProgressBar;
   readonly #tally = new ExportTally();
   #omissions: readonly Omission[] = [];
-  #line = 0;
+  /** Where the import is, or has stopped. */
+  #place: FilePlace = { line: 0 };
+  /** The number of lines, or of elements of an array, that have been read. */
+  #count = 0;
+  #unit = 'line';
   #bytes = 0;
   #expired = 0;
   /** Whether the current value had already expired when its first line was read. A large value spans several lines. */
@@ -60,10 +66,10 @@ class Importer {
   /** The multi-line value being read, and the index of its next part. */
   #open: { readonly name: Key; readonly next: number } | undefined;
   /**
-   * The first line number of each unfinished multi-line value. After a failover, an export restarts such a value from
+   * The first line of each unfinished multi-line value. After a failover, an export restarts such a value from
    * its first part.
    */
-  readonly #unfinished = new Map<Key, number>();
+  readonly #unfinished = new Map<Key, FilePlace>();
 
   constructor(context: Context, source: ByteSource, loader: Loader) {
     this.#context = context;
@@ -74,17 +80,19 @@ class Importer {
 
   async run(): Promise<void> {
     try {
-      for await (const line of linesOf(this.#chunks())) {
-        this.#line += 1;
-        if (!(await this.#take(line))) return;
+      for await (const { bytes, line, record } of recordTextsOf(this.#chunks())) {
+        this.#place = { line, record };
+        this.#count += 1;
+        if (record !== undefined) this.#unit = 'record';
+        if (!(await this.#take(bytes))) return;
         this.#showProgress();
       }
       if (!(await this.#loadCatalog())) return;
       const [begun] = this.#unfinished.values();
       if (begun !== undefined)
-        this.#complaint = `ends the file, but the value of line ${begun} lacks its last parts`;
+        this.#complaint = `ends the file, but the value of ${placeText(begun)} lacks its last parts`;
     } catch (error) {
-      this.#line += 1;
+      this.#place = error instanceof BrokenJson ? error.place : placeAfter(this.#place);
       this.#complaint = readingComplaint(error);
     } finally {
       await this.#loader.end();
@@ -107,7 +115,7 @@ class Importer {
       return false;
     }
     const text = line.toString('utf8');
-    if (isWithoutRecord(text)) return true;
+    if (text.trim() === '') return true;
     const parsed = parseRecord(text);
     if (parsed.kind === 'mark') {
       this.#tally.addMark(parsed.mark);
@@ -136,7 +144,7 @@ class Importer {
       this.#complaint = `has part ${index} of a value, but the previous line is not its previous part`;
       return false;
     }
-    if (index === 0) this.#unfinished.set(name, this.#line);
+    if (index === 0) this.#unfinished.set(name, this.#place);
     this.#open = record.goesOn === true ? { name, next: index + 1 } : undefined;
     return this.#put([record]);
   }
@@ -183,7 +191,7 @@ class Importer {
     }
     this.#taken += Number(isEnd);
     for (const record of records)
-      if (!(await this.#loader.put({ line: this.#line, ...record }))) return false;
+      if (!(await this.#loader.put({ line: this.#count, ...record }))) return false;
     return true;
   }
 
@@ -199,10 +207,10 @@ class Importer {
     const failed = this.#taken - stored;
     const expired = this.#expired;
     const skipped = expired === 0 ? '' : `, ${expired} skipped because they had expired`;
-    await report({ stored, expired, failed, lines: this.#line }, `${stored} stored${skipped}`);
-    const others = failed > 1 ? `, nor were ${failed - 1} more lines near it` : '';
+    await report({ stored, expired, failed, lines: this.#count }, `${stored} stored${skipped}`);
+    const others = failed > 1 ? `, nor were ${failed - 1} more ${this.#unit}s near it` : '';
     if (failure !== undefined) {
-      world.complain(`stopped: line ${failure.item.line ?? 0} was not acknowledged${others}`);
+      world.complain(`stopped: ${this.#unit} ${failure.item.line ?? 0} was not acknowledged${others}`);
       throw failure.error;
     }
     const lack = this.#lack;
@@ -212,14 +220,21 @@ class Importer {
   /** Why not all lines that the file should have were stored. */
   get #lack(): string | undefined {
     if (this.#complaint !== undefined)
-      return `stopped: line ${this.#line} ${this.#complaint}; nothing after it was stored`;
-    if (this.#context.call.signal.aborted) return `interrupted before line ${this.#line}`;
+      return `stopped: ${placeText(this.#place)} ${this.#complaint}; nothing after it was stored`;
+    if (this.#context.call.signal.aborted) return `interrupted before ${placeText(this.#place)}`;
     return this.#bytes === 0 ? 'the input is empty, as after an export that has failed' : this.#tally.lack;
   }
 }
 
+const placeText = ({ line, record }: FilePlace): string =>
+  record === undefined ? `line ${line}` : `record ${record} (line ${line})`;
+
+/** Where reading fails after this record. The next record of an array may begin on the same line. */
+const placeAfter = ({ line, record }: FilePlace): FilePlace =>
+  record === undefined ? { line: line + 1 } : { line, record: record + 1 };
+
 function readingComplaint(error: unknown): string {
-  if (error instanceof LineTooLong) return error.message;
+  if (error instanceof LineTooLong || error instanceof BrokenJson) return error.message;
   if (error instanceof DamagedText) return `cannot be read: ${error.message}`;
   if (error instanceof PiazzaError || !(error instanceof Error) || !('code' in error)) throw error;
   return `cannot be read: ${error.message}`;

@@ -114,6 +114,21 @@ describe('import', () => {
     expect([err, [...table.keys()]]).to.deep.equal([['2 stored'], ['a', 'b']]);
   });
 
+  for (const [content, stored, why] of [
+    ['[A,{"key":"b"},A]', 1, 'record 2 (line 1) has no valid "value"'],
+    ['[\r\n A,\r\n 7\r\n]', 1, 'record 2 (line 3) is not a JSON object'],
+    ['[\nA\nA]', 1, 'record 2 (line 3) has no comma before it'],
+    ['[A,\n{"key":"b,\n"value":"2"}]', 1, 'record 2 (line 2) has a string that does not end on its line'],
+    ['[A,\n{"key":\n', 1, 'record 2 (line 2) does not end: the file is cut short'],
+    ['[A,\nA', 2, 'line 2 ends the file, but the array lacks its "]"'],
+    ['[\0{\0', 0, 'record 1 (line 1) has zero bytes, as in UTF-16'],
+  ] as const)
+    it(`names the place and the cause in ${JSON.stringify(content)}`, async () => {
+      const { status: ended, err } = await load(content.replaceAll('A', '{"key":"a","value":"1"}'));
+      expect([ended, err[0]]).to.deep.equal([1, `${stored} stored`]);
+      expect(err[1]).to.include(`stopped: ${why}`);
+    });
+
   it('stops at bytes that are not UTF-8, and changes none', async () => {
     const cluster = mapCluster();
     const content = Buffer.from(`${line('a', '1')}${line('M\xfcller', '2')}`, 'latin1');

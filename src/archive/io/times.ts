@@ -1,18 +1,14 @@
 /** Times and durations as operators type and read them. */
 import { UsageError } from '../../client/errors.ts';
+import { zonedTimeIn } from '../../common/io/zoned-time.ts';
 import type { Interval } from '../catalog.ts';
-
-const TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)(:\d\d(?:[.,]\d{1,9})?)? ?(Z|UTC|[+-]\d\d(?::?\d\d)?)$/i;
 
 const UNIT_MS: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
 /** Parses a time. The zone is required, since a machine's zone is seldom the one that its operator has in mind. */
 export function timeIn(option: string, text: string): number {
-  const [, day = '', minute = '', second = ':00', zone = ''] = TIME.exec(text.trim()) ?? [];
-  const offset = /^[+-]/.test(zone) ? `${zone.slice(0, 3)}:${zone.length > 3 ? zone.slice(-2) : '00'}` : 'Z';
-  const time = Date.parse(`${day}T${minute}${second.replace(',', '.')}${offset}`);
-  // `Date.parse` accepts dates such as February 30.
-  if (day !== '' && time >= 0 && new Date(`${day}T00:00Z`).toISOString().startsWith(day)) return time;
+  const time = zonedTimeIn(text);
+  if (time !== undefined) return time;
   throw new UsageError(
     `--${option} must be a time with a zone, such as 2026-12-26T14:03:11Z or 2026-12-26T15:03+01:00, not ${JSON.stringify(text)}`,
   );

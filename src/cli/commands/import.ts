@@ -1,4 +1,4 @@
-/** import FILE: stores every line of an NDJSON file. */
+/** import FILE: stores every record of an NDJSON file or a JSON array. */
 import { watchingEviction } from '../../transfer/cluster/eviction.ts';
 import { importKeys } from '../../transfer/import.ts';
 import { plainArg } from '../value-escaping.ts';
@@ -7,7 +7,7 @@ import { type Command, ofAllDatabases, reportOf } from './command.ts';
 export const importFile: Command = (parser, run) =>
   parser.command(
     'import <file>',
-    'Store every line of an NDJSON file: {"key","value","encoding"}; - reads standard input',
+    'Store every record of an NDJSON file or a JSON array: {"key","value","encoding"}; - reads standard input',
     (args) => args.positional('file', { type: 'string', demandOption: true, describe: 'the file, or -' }),
     ({ file, ...global }) =>
       run(ofAllDatabases(global), async (context) => {

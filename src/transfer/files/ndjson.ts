@@ -21,7 +21,7 @@
  * Parsing a line gives either a record or an error message (a `complaint`).
  *
  * Other programs write such lines, too, so unambiguous variants are accepted: a JSON number is read as a string of its
- * digits, and a comma may follow the object, as in an array with an object on each line.
+ * digits, a field that is null counts as absent, a time may be a text (`expiry.ts`), and a comma may follow the object.
  */
 import { decodeContents } from '../../redis/keyspace/record.ts';
 import { type Collection, isKnown, typeOfCollection } from '../../redis/datatypes/collection.ts';
@@ -46,6 +46,7 @@ import { ELEMENTS_MAX, PART_BYTES_MAX, VALUE_BYTES_MAX } from '../../common/limi
 import { general } from '../../common/libc/numbers.ts';
 import type { FoundKey } from '../../client/scan-page.ts';
 import { type CatalogItem, itemOf } from '../../redis/dumps/indexes/catalog-item.ts';
+import { expiryIn } from './expiry.ts';
 import { type ExportMark, markIn } from './export-marks.ts';
 
 export type ParsedRecord =
@@ -162,11 +163,6 @@ const textsOf = ({ type, texts, scores }: Collection): readonly Buffer[] =>
     ? texts
     : texts.flatMap((text, index) => [text, Buffer.from(general(scores[index] ?? 0, 17))]);
 
-const WITHOUT_RECORD: ReadonlySet<string> = new Set(['', '[', ']', '],']);
-
-/** Whether there is nothing to import in a line: it is blank, or only opens or closes an array. */
-export const isWithoutRecord = (line: string): boolean => WITHOUT_RECORD.has(line.trim());
-
 export function parseRecord(line: string): ParsedRecord {
   // `trim` also removes byte order marks, which occur mid-file if several files were concatenated.
   const trimmed = line.trim();
@@ -182,7 +178,7 @@ export function parseRecord(line: string): ParsedRecord {
   const written = fieldsIn(text);
   const twice = contradictionIn(written.filter(({ name }) => FIELDS.has(name)));
   if (twice !== undefined) return complaint(`has "${twice}" twice, and not with the same value`);
-  const fields = new Map<string, unknown>(Object.entries(content));
+  const fields = new Map<string, unknown>(Object.entries(content).filter(([, value]) => value !== null));
   return (fields.has('key') ? undefined : withoutKey(fields)) ?? recordOf(fields, written);
 }
 
@@ -210,13 +206,12 @@ function libraryOf(fields: ReadonlyMap<string, unknown>): ParsedRecord {
     : { kind: 'library', text };
 }
 
-const OWN_LINE = 'put each object on a line of its own';
-const AN_ARRAY = `is a JSON array: ${OWN_LINE}`;
+const AN_ARRAY = 'is a JSON array among lines with objects: put it into a file of its own';
 
 function whyNotJson(text: string, reason: string): string {
   if (text.includes('\0')) return 'has zero bytes, as in UTF-16: save the file as UTF-8';
   if (text.startsWith('[')) return AN_ARRAY;
-  if (text === '{') return `has only the start of an object: ${OWN_LINE}`;
+  if (text === '{') return 'has only the start of an object: put each object on a line of its own';
   return text.startsWith('{') ? `is not JSON: ${reason}` : 'is not JSON';
 }
 
@@ -224,17 +219,12 @@ function recordOf(fields: ReadonlyMap<string, unknown>, written: readonly Field[
   const key = bytesOf(fields.get('key'), fields.get('keyEncoding') ?? 'utf8');
   if (typeof key === 'string') return complaint(`has no valid "key", which ${key}`);
   const times = timesIn(fields);
-  if (times === undefined)
-    return complaint(
-      'has an invalid "fieldsExpireAt", which must have milliseconds since 1970, or null, for each field of a hash',
-    );
+  if (typeof times === 'string') return complaint(`has an invalid "fieldsExpireAt": ${times}`);
   const index = fields.has('value') ? undefined : fields.get('part');
   const values = typeof index === 'number' ? partIn(fields, index) : valuesIn(fields, written, times);
   if (typeof values === 'string') return complaint(`has no valid "value", which ${values}`);
-  const expiresAtMs = fields.get('expiresAt');
-  if (expiresAtMs !== undefined && !isInstant(expiresAtMs)) {
-    return complaint('has an invalid "expiresAt", which must be in milliseconds since 1970');
-  }
+  const expiresAtMs = fields.has('expiresAt') ? expiryIn(fields.get('expiresAt')) : undefined;
+  if (typeof expiresAtMs === 'string') return complaint(`has an invalid "expiresAt": ${expiresAtMs}`);
   const place = placeIn(fields);
   if (place === undefined)
     return complaint(`has an invalid "db", which must be from 0 to ${DATABASES_MAX - 1}`);
@@ -345,21 +335,17 @@ function placeIn(fields: ReadonlyMap<string, unknown>): Pick<KeyRecord, 'databas
   return database === 0 ? {} : { database };
 }
 
-/**
- * The expiry times of a hash's fields: empty if none expires, and undefined if they are invalid, or not one per field.
- */
-function timesIn(fields: ReadonlyMap<string, unknown>): readonly number[] | undefined {
-  const [times, type, texts] = ['fieldsExpireAt', 'type', 'value'].map((name) => fields.get(name));
-  if (times === undefined) return [];
-  if (type !== 'hash' || !Array.isArray(times) || !Array.isArray(texts)) return undefined;
-  const isValid =
-    2 * times.length === texts.length && times.every((time) => time === null || isInstant(time));
-  if (!isValid) return undefined;
-  return times.some(isInstant) ? times.map((time) => (isInstant(time) ? time : NEVER)) : [];
+/** The expiry times of a hash's fields, or an error message. Empty if none expires. */
+function timesIn(fields: ReadonlyMap<string, unknown>): readonly number[] | string {
+  const [given, type, texts] = ['fieldsExpireAt', 'type', 'value'].map((name) => fields.get(name));
+  if (given === undefined) return [];
+  if (type !== 'hash' || !Array.isArray(given) || !Array.isArray(texts) || 2 * given.length !== texts.length)
+    return 'it must have a time, or null, for each field of a hash';
+  const found = given.map((time) => (time === null ? NEVER : expiryIn(time)));
+  const wrong = found.find((time) => typeof time === 'string');
+  const times = found.filter((time) => typeof time === 'number');
+  return wrong ?? (times.every((time) => time === NEVER) ? [] : times);
 }
-
-const isInstant = (value: unknown): value is number =>
-  typeof value === 'number' && Number.isSafeInteger(value) && value > 0;
 
 /** Decodes a text. Returns an error message if it cannot be decoded without loss. */
 function bytesOf(text: unknown, encoding: unknown): Buffer | string {

@@ -15,7 +15,7 @@ import { valueBytesMax } from '../../redis/dumps/value-writer.ts';
 export interface Item extends KeyRecord {
   /** Whether this item continues the collection of the previous item. */
   readonly isRest?: boolean;
-  /** The item's line number, if the file has lines. */
+  /** The number of the item's line, or of its record in a JSON array. Absent in a dump. */
   readonly line?: number | undefined;
 }
 

@@ -14,7 +14,10 @@ describe('a record', () => {
       fc.property(
         bytes,
         bytes,
-        fc.option(fc.integer({ min: 1 }), { nil: undefined }),
+        fc.option(
+          fc.oneof(fc.integer({ min: 1, max: 1e9 - 1 }), fc.integer({ min: 1e11, max: 2 ** 53 - 1 })),
+          { nil: undefined },
+        ),
         (key, value, expiresAtMs) => {
           const record = { key, value, expiresAtMs };
           expect(parseRecord(recordText(record))).to.deep.equal({ kind: 'records', records: [record] });
@@ -111,8 +114,40 @@ describe('a record', () => {
       expect(parseRecord(written), written).to.deep.equal(parseRecord(line));
   });
 
+  it('may have null for each field that it does not need', () => {
+    const nulls = '"expiresAt":null,"type":null,"encoding":null,"db":null,"fieldsExpireAt":null';
+    expect(parseRecord(`{"key":"k","value":"v",${nulls}}`)).to.deep.equal(
+      parseRecord('{"key":"k","value":"v"}'),
+    );
+  });
+
+  it('may have its times as texts', () => {
+    const expiring = (time: string) =>
+      parseRecord(
+        `{"key":"h","type":"hash","value":["a","1"],"expiresAt":${time},"fieldsExpireAt":[${time}]}`,
+      );
+    expect(expiring('1893456000250').kind).to.equal('records');
+    for (const time of [
+      '1893456000250.0',
+      '"1893456000250"',
+      '"2030-01-01T00:00:00.250Z"',
+      '"2030-01-01 01:00:00.250000+01:00"',
+      '"2029-12-31T18:30:00.25-0530"',
+    ])
+      expect(expiring(time), time).to.deep.equal(expiring('1893456000250'));
+  });
+
   const causes = {
-    '[{"key":"k","value":"v"}]': 'is a JSON array: put each object on a line of its own',
+    '{"key":"k","value":"v","expiresAt":"2030-01-01T00:00:00.000"}': 'has no time zone',
+    '{"key":"k","value":"v","expiresAt":"2030-01-01"}': 'has no time zone',
+    '{"key":"k","value":"v","expiresAt":"01/02/2030"}': '"01/02/2030" is not a time in ISO 8601',
+    '{"key":"k","value":"v","expiresAt":"2030-02-30T00:00Z"}': 'is not a time in ISO 8601',
+    '{"key":"k","value":"v","expiresAt":"20300101120000"}': 'could be a date or a number',
+    '{"key":"k","value":"v","expiresAt":"3600"}': 'could be a duration',
+    '{"key":"k","value":"v","expiresAt":"1893456000"}': 'seems to be in seconds',
+    '{"key":"k","value":"v","expiresAt":1893456000.5}': 'seems to be in seconds',
+    '{"key":"k","value":null}': 'has no valid "value"',
+    '[{"key":"k","value":"v"}]': 'is a JSON array among lines with objects',
     '[{"key":"k","value":"v"},': 'is a JSON array',
     '{': 'has only the start of an object',
     '{"key":"k","value":"v",}': 'is not JSON: Expected double-quoted property name',
