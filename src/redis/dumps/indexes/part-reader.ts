@@ -11,6 +11,7 @@ export const SINCE = {
   indexAll: 24,
   vamana: 25,
   rerank: 27,
+  hnswCompression: 28,
 };
 
 export class LayoutError extends Error {

@@ -188,6 +188,8 @@ function readVector(reader: PartReader): Arg[] {
   // Zero stands for the default.
   const epsilon = reader.has('vamana') ? optional('EPSILON', reader.number() || undefined) : [];
   if (reader.has('rerank')) reader.skip(1);
+  // Skip COMPRESSION and TRAINING_THRESHOLD, which have no effect here.
+  if (reader.has('hnswCompression')) reader.skip(2);
   return listed(algorithm, [...shared, ...graph, ...epsilon]);
 }
 

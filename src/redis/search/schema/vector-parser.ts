@@ -13,7 +13,7 @@ type Algorithm = VectorField['algorithm'];
 const SHARED = ['TYPE', 'DIM', 'DISTANCE_METRIC', 'INITIAL_CAP'] as const;
 const NAMES = {
   FLAT: [...SHARED, 'BLOCK_SIZE'],
-  HNSW: [...SHARED, 'M', 'EF_CONSTRUCTION', 'EF_RUNTIME', 'EPSILON'],
+  HNSW: [...SHARED, 'M', 'EF_CONSTRUCTION', 'EF_RUNTIME', 'EPSILON', 'COMPRESSION', 'TRAINING_THRESHOLD'],
   'SVS-VAMANA': [
     ...SHARED,
     'GRAPH_MAX_DEGREE',
@@ -27,7 +27,8 @@ const NAMES = {
 } as const;
 
 const TYPES = ['FLOAT32', 'FLOAT64', 'FLOAT16', 'BFLOAT16', 'INT8', 'UINT8'] as const;
-const COMPRESSIONS = ['LVQ4', 'LVQ8', 'LVQ4X4', 'LVQ4X8', 'LEANVEC4X8', 'LEANVEC8X8'];
+const HNSW_COMPRESSIONS = ['SQ8'];
+const VAMANA_COMPRESSIONS = ['LVQ4', 'LVQ8', 'LVQ4X4', 'LVQ4X8', 'LEANVEC4X8', 'LEANVEC8X8'];
 
 /** The parameters that are counts. Those without a member only tell RediSearch how to allocate or compress. */
 const COUNTS: Readonly<Record<string, keyof Parameters | undefined>> = {
@@ -86,10 +87,11 @@ function parseParameter(args: Arguments, algorithm: Algorithm): Partial<Paramete
   if (name === 'DISTANCE_METRIC') return { metric: expected(args, subject, ['L2', 'IP', 'COSINE']) };
   if (name === 'EPSILON') return { epsilon: parseEpsilon(args, subject) };
   if (name === 'COMPRESSION') {
-    expected(args, subject, COMPRESSIONS);
+    expected(args, subject, algorithm === 'HNSW' ? HNSW_COMPRESSIONS : VAMANA_COMPRESSIONS);
     return {};
   }
-  const count = args.integer(subject, name === 'INITIAL_CAP' ? 0 : 1);
+  const mayBeZero = name === 'INITIAL_CAP' || (name === 'TRAINING_THRESHOLD' && algorithm === 'HNSW');
+  const count = args.integer(subject, mayBeZero ? 0 : 1);
   const member = COUNTS[name];
   return member === undefined ? {} : { [member]: count };
 }

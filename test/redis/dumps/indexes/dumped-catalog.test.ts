@@ -78,15 +78,16 @@ describe('the search indexes of a dump', () => {
   it('are read in the encodings of Redis 8.2 and later', () => {
     const field = ['v', 0, 16, 0, 0, 12, 2, 1, 0, 0, 3, 2, 0, 8, 50, 20, 0];
     const rest = ['HASH', 1, 'a:', 0, 0, 0, 0, 1, 0, 0, 0, 0];
-    for (const [encoding, rerank] of [
+    for (const [encoding, added] of [
       [25, []],
       [27, [1]],
-      [29, [1]],
+      [28, [1, 1, 10_240]],
+      [29, [1, 0, 0]],
     ] as const)
       expect(
-        ofModule('ft_index0', encoding, [1, 'i', 0x13, 1, ...field, ...rerank, ...rest])[0].command.join(' '),
+        ofModule('ft_index0', encoding, [1, 'i', 0x13, 1, ...field, ...added, ...rest])[0].command.join(' '),
       ).to.match(/HNSW 12 TYPE FLOAT32 DIM 3 DISTANCE_METRIC COSINE M 8 EF_CONSTRUCTION 50 EF_RUNTIME 20$/);
-    expect(ofModule('ft_index0', 28, [1, 'i', 0x13, 1, ...field, 1, 0, ...rest])[0].lack).to.include(
+    expect(ofModule('ft_index0', 29, [1, 'i', 0x13, 1, ...field, 1, 0, 0, 0, ...rest])[0].lack).to.include(
       '--by scan',
     );
   });

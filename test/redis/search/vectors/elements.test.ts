@@ -32,6 +32,15 @@ describe('the vector fields of Redis 8', () => {
     expect(ask('FT.SEARCH i * NOCONTENT').join()).to.equal('1,whole');
   });
 
+  it('may ask for the compression of an HNSW graph, which is not kept', () => {
+    const ask = modelWith();
+    const create = (more: string) =>
+      ask(`FT.CREATE i SCHEMA v VECTOR HNSW 10 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2 ${more}`);
+    expect(create('COMPRESSION LVQ8 M 8').text).to.include('COMPRESSION');
+    create('COMPRESSION SQ8 TRAINING_THRESHOLD 0');
+    expect(ask('FT._CATALOG').join()).to.include('HNSW').and.not.include('SQ8');
+  });
+
   const VAMANA = 'FT.CREATE i SCHEMA v VECTOR SVS-VAMANA 10 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2';
 
   it('keep the shape of an SVS-VAMANA graph, and take its query options', () => {
