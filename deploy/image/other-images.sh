@@ -78,6 +78,7 @@ follow_access() {
     if has ACLFILE; then refuse "$name cannot be combined with PIAZZA_PASSWORD or PIAZZA_USERS_FILE"; fi
     if has PASSWORD; then echo "$name is overruled by PIAZZA_PASSWORD or PIAZZA_USERS_FILE" >&2; fi
   elif has PASSWORD; then
+    echo "clients need the password in $name or ${name}_FILE, unless a file or an option sets another: the official images ignore these variables" >&2
     directive requirepass "$value"
   else
     read_variable ALLOW_EMPTY_PASSWORD

@@ -143,6 +143,7 @@ describe('the entry point of the image', () => {
       for (variables of [{ [name]: password }, { [`${name}_FILE`]: put('secret', `${password}\n`) }]) {
         expect(setupOf().redis.requirepass).to.equal(password);
         expect(started().args.join()).not.to.include('$c');
+        expect(run([]).stderr).to.include(`the password in ${name}`).and.not.include('$c');
       }
     expect(setupOf('--requirepass', 'own').redis.requirepass).to.equal('own');
   });
