@@ -43,4 +43,8 @@ describe('this release', () => {
       `version: ${version}\nappVersion: ${version}\n`,
     );
   });
+
+  it('has its protocol in the chart, which refuses a rolling update to another', () => {
+    expect(textOf('deploy/helm/piazza/Chart.yaml')).to.include(`  protocol: '${PROTOCOL}'\n`);
+  });
 });

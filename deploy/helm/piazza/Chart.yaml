@@ -5,3 +5,6 @@ type: application
 version: 0.6.0-beta.1
 appVersion: 0.6.0-beta.1
 kubeVersion: '>=1.27.0-0'
+annotations:
+  # The protocol of appVersion. Helm refuses to upgrade pods of another one.
+  protocol: '5'

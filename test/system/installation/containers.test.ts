@@ -1,9 +1,15 @@
 /** The Helm chart and the compose file, as their own tools read them. `npm run guest` runs them. */
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
 import { expect } from 'chai';
 
 import packageJson from '../../../package.json' with { type: 'json' };
+import { PROTOCOL } from '../../../src/common/wire/protocol.ts';
 import { readServerCommandLine } from '../../../src/server/config/io/command-line.ts';
 import { hasTool, runTool, toolOutput } from '../../support/processes/tools.ts';
+import { textOf } from '../../support/source-tree.ts';
 
 const CHART = 'deploy/helm/piazza';
 const IMAGE = '--set=image.repository=piazza';
@@ -18,6 +24,26 @@ const EVERYTHING = [
 
 const rendered = (release: string, ...values: readonly string[]): Promise<string> =>
   toolOutput('helm', ['template', release, CHART, IMAGE, ...values]);
+
+/** `helm template` looks nothing up. So a copy of the chart has a running StatefulSet, with these annotations, written in. */
+async function renderedOver(annotations: object) {
+  const spec = {
+    replicas: 0,
+    updateStrategy: { type: 'RollingUpdate' },
+    template: { spec: { containers: [{}] } },
+  };
+  const live = JSON.stringify({ metadata: { annotations }, spec, status: {} });
+  const copy = mkdtempSync(join(tmpdir(), 'piazza-chart-'));
+  const file = 'templates/_refusals.tpl';
+  cpSync(CHART, copy, { recursive: true });
+  writeFileSync(
+    join(copy, file),
+    textOf(`${CHART}/${file}`).replace(/lookup "apps\/v1" .*\$name/, `fromJson \`${live}\``),
+  );
+  return runTool('helm', ['template', 'piazza', copy, IMAGE, '--namespace=shop']).finally(() =>
+    rmSync(copy, { recursive: true }),
+  );
+}
 
 function configOf(args: readonly string[], env: Record<string, string> = {}) {
   const outcome = readServerCommandLine(args, env);
@@ -92,6 +118,17 @@ describe('the Helm chart', () => {
     it(`refuses ${values}, and says what to do`, async () => {
       expect((await runTool('helm', ['template', CHART, IMAGE, `--set=${values}`])).err).to.include(why);
     });
+
+  it('refuses to upgrade the pods of another protocol, with the steps of the manual', async () => {
+    const [ofOld, ofOwn] = await Promise.all([{}, { 'piazza/protocol': `${PROTOCOL}` }].map(renderedOver));
+    expect(ofOwn.out, ofOwn.err).to.include(`piazza/protocol: "${PROTOCOL}"`);
+    const steps = ofOld.err.match(/^ +(helm|kubectl) .*/gm) ?? [];
+    expect(steps, ofOld.err).to.have.length(4);
+    for (const step of steps)
+      expect(textOf('docs/kubernetes.md')).to.include(
+        step.trim().replace(' --namespace shop', '').replace('CHART', CHART),
+      );
+  });
 
   it('changes only the number of pods with `leaving`, so that no other pod restarts', async () => {
     const [two, one] = await Promise.all(

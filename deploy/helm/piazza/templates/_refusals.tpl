@@ -79,12 +79,26 @@ Then only the hook before a stop protects the cluster, for safeWaitSeconds.
   {{- $change := dict "root" $root "name" $name "live" $live "pods" $pods "count" $count -}}
   {{- $_ := set $change "args" (first $live.spec.template.spec.containers).args -}}
   {{- $_ = set $change "isNewPod" (ne .checksum (dig "metadata" "annotations" "checksum/pod" "" $live)) -}}
+  {{- include "piazza.refuseProtocol" $change -}}
   {{- include "piazza.refuseFixed" $change -}}
   {{- include "piazza.refuseMore" $change -}}
   {{- include "piazza.refuseFewer" $change -}}
   {{- include "piazza.refuseWhileDown" $change -}}
 {{- else if lookup "v1" "PersistentVolumeClaim" $root.Release.Namespace (printf "data-%s-%d" $name $count) -}}
   {{- fail (printf "the claim data-%s-%d is left of a cluster with more than %d machines: install as many as that had. If the machine had left it, delete the claim" $name $count $count) -}}
+{{- end -}}
+{{- end -}}
+
+{{/* A pod of another protocol cannot join the others. The charts of 0.5 and earlier name no protocol. */}}
+{{- define "piazza.refuseProtocol" -}}
+{{- if ne (dig "metadata" "annotations" "piazza/protocol" "" .live) .root.Chart.Annotations.protocol -}}
+  {{- $release := printf "%s --namespace %s" .root.Release.Name .root.Release.Namespace -}}
+  {{- fail (join "\n    " (list
+    (printf "Piazza %s has another protocol than the pods that run, so all must stop together. Nothing was changed. Make a backup, and then run these commands, with this chart and its image's tag. They keep the volumes and the Secret:" .root.Chart.AppVersion)
+    (printf "helm get values %s --output yaml > values.yaml" $release)
+    (printf "helm uninstall %s" $release)
+    (printf "kubectl wait --for=delete pod --namespace %s --selector app.kubernetes.io/instance=%s --timeout 1h" .root.Release.Namespace .root.Release.Name)
+    (printf "helm install %s CHART --values values.yaml --set image.tag=NEW" $release))) -}}
 {{- end -}}
 {{- end -}}
 

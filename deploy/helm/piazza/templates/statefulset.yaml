@@ -7,7 +7,7 @@ kind: StatefulSet
 metadata:
   name: {{ $name }}
   labels: {{- include "piazza.labels" . | nindent 4 }}
-  annotations: { checksum/pod: {{ sha256sum $pod | quote }} }
+  annotations: { checksum/pod: {{ sha256sum $pod | quote }}, piazza/protocol: {{ .Chart.Annotations.protocol | quote }} }
 spec:
   serviceName: {{ $name }}-pods
   replicas: {{ include "piazza.podCount" . }}
