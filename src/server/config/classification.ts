@@ -17,7 +17,7 @@ import { zoneSetting } from '../../common/config/zone-setting.ts';
 import { isName } from '../../common/ids.ts';
 import { plainSetting } from '../../redis/datatypes/module-defaults.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
-import { builtInModuleOf } from './modules.ts';
+import { builtInModuleOf, skippedModuleWarningOf } from './modules.ts';
 import { passedOver, refused } from './other-directives.ts';
 import type { Reader } from '../../redis/settings/setting-values.ts';
 import { tunedReaderOf } from '../../redis/settings/settings.ts';
@@ -39,6 +39,7 @@ export interface Classified {
   readonly renames: Directive[];
   /** The ignored directives, each with its last value. */
   readonly passedOver: Map<string, string>;
+  readonly warnings: string[];
   readonly complaints: Complaint[];
 }
 
@@ -81,6 +82,7 @@ export function classify(directives: readonly (Directive | Complaint)[]): Classi
     tuned: [],
     renames: [],
     passedOver: new Map(),
+    warnings: [],
     complaints: [],
   };
   for (const directive of directives) {
@@ -103,7 +105,7 @@ function take(classified: Classified, directive: Directive): Complaint | undefin
   if (name === 'user') classified.users.push(directive);
   else if (name === 'rename-command') classified.renames.push(directive);
   else if (name === CONFIG_OPTION && line === undefined) classified.flags[name] = valueOf(directive);
-  else return takeOther(classified, directive);
+  else return name === 'loadmodule' ? takeModule(classified, directive) : takeOther(classified, directive);
   return undefined;
 }
 
@@ -170,6 +172,13 @@ function withEarlierPoints(classified: Classified, directive: Directive): Direct
   const points = valueOf(directive);
   const all = points === '' ? '' : `${classified.redis.get('save')?.value ?? ''} ${points}`;
   return { ...directive, args: [Buffer.from(all.trim().replaceAll(/ +/g, ' '))] };
+}
+
+function takeModule(classified: Classified, directive: Directive): Complaint | undefined {
+  const warning = skippedModuleWarningOf(directive);
+  if (warning === undefined) return takeOther(classified, directive);
+  classified.warnings.push(warning);
+  return undefined;
 }
 
 function takeOther(classified: Classified, directive: Directive): Complaint | undefined {

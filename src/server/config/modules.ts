@@ -23,6 +23,21 @@ const BUILT_IN_MODULE = new RegExp(
 export const builtInModuleOf = ({ name, args: [file] }: Directive): string | undefined =>
   name === 'loadmodule' ? BUILT_IN_MODULE.exec(file?.toString() ?? '')?.[1]?.toLowerCase() : undefined;
 
+/** The other modules that Redis Stack loads, whether or not a client uses them, and what Piazza lacks without each. */
+const SKIPPED_MODULES: ReadonlyMap<string, string> = new Map([
+  ['rediscompat', 'MODULE LIST does not show it'],
+  ['redisgears', 'TFUNCTION, TFCALL and their triggers are missing, so use FUNCTION and FCALL'],
+]);
+
+/** The warning for a line that loads one of Redis Stack's other modules. Undefined for any other line. */
+export function skippedModuleWarningOf(directive: Directive): string | undefined {
+  if (directive.name !== 'loadmodule') return undefined;
+  const [, file, module = ''] =
+    /(?:^|\/)((?:lib)?(\w+)\.(?:so|dylib))$/.exec(String(directive.args[0])) ?? [];
+  const lack = SKIPPED_MODULES.get(module);
+  return lack === undefined ? undefined : complaintAbout(directive, `${file} is not loaded: ${lack}`);
+}
+
 /** RediSearch's options whose directive is not `search-` and their own name with dashes. */
 const DIRECTIVES: ReadonlyMap<string, string> = new Map([
   ...SEARCH_OPTIONS.map(({ option, directive }) => [option, directive] as const),

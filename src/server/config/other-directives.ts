@@ -41,10 +41,16 @@ export const refused: ReadonlyMap<string, UnsupportedDirective> = new Map<string
     'loadmodule',
     {
       instead:
-        'Piazza has only JSON, search, time series and Bloom filters: remove the line if no client uses the commands of this one',
+        'Piazza has only JSON, search, time series, Bloom filters and vector sets: remove the line if no client uses the commands of this one',
     },
   ],
-  ['sentinel', { instead: 'every piazza-server is a Sentinel already, at its port + 20000' }],
+  [
+    'sentinel',
+    {
+      instead:
+        'every piazza-server is a Sentinel already: start none for that alone, and send clients to the port + 20000, or to --sentinel-port',
+    },
+  ],
   ['client-default-resp', { harmless: ['2'], instead: 'let clients send HELLO 3 instead' }],
   ['import-mode', { harmless: ['no'], instead: 'bring data over with piazza-client restore instead' }],
   ['rdma-port', { harmless: ['0'], instead: 'Piazza has no RDMA: use port or unixsocket' }],
@@ -65,7 +71,14 @@ export const refused: ReadonlyMap<string, UnsupportedDirective> = new Map<string
   ],
   ['lua-enable-deprecated-api', oldLua],
   ['lua-enable-insecure-api', oldLua],
-  ['preload-file', { harmless: [''], instead: 'put the file into dir as dump.rdb before the first start' }],
+  [
+    'preload-file',
+    {
+      harmless: [''],
+      instead:
+        'before the first start, put a dump into dir as dbfilename, or append-only files into appenddirname with appendonly yes',
+    },
+  ],
   ['json-auto-create-deep-paths', { harmless: ['no'], instead: 'let clients create the parents of a path' }],
   ['json.max-document-size', only('0')],
   ['json.max-path-limit', only('128')],

@@ -105,6 +105,7 @@ export function setupOf(
   };
   const warnings = [
     ...given.warnings,
+    ...classified.warnings,
     ...warningsOf(redis, config),
     ...tlsWarnings(ofTls),
     ...announcingWarnings(redis, config),

@@ -1,35 +1,9 @@
 import { expect } from 'chai';
 
 import { commandArgsOf, directivesIn } from '../../../src/server/config/directives.ts';
-import { type Setup, setupOf, withSavePoints } from '../../../src/server/config/setup.ts';
+import { withSavePoints } from '../../../src/server/config/setup.ts';
 import { findingsOf, partsOf } from '../../../src/server/parts.ts';
-
-const hash = (password: string): string => Buffer.from(password, 'latin1').toString('hex').padStart(64, '0');
-const pathOf = (...parts: readonly string[]): string =>
-  parts.reduce(
-    (path, part) => (part.startsWith('/') ? part : part === '.' ? path : `${path}/${part}`),
-    '/cwd',
-  );
-
-function outcomeOf(text: string, argv: readonly string[] = [], env = {}) {
-  const lines = Buffer.from(text).toString('latin1').split('\n');
-  return setupOf([...directivesIn('redis.conf', lines), ...commandArgsOf(argv).flags], {
-    env,
-    hash,
-    pathOf,
-  });
-}
-
-function setup(text: string, argv: readonly string[] = [], env = {}): Setup {
-  const outcome = outcomeOf(text, argv, env);
-  if ('complaints' in outcome) throw new Error(outcome.complaints.join('\n'));
-  return outcome;
-}
-
-function complaints(text: string, argv: readonly string[] = []): string {
-  const outcome = outcomeOf(text, argv);
-  return 'complaints' in outcome ? outcome.complaints.join('\n') : '';
-}
+import { complaints, hash, setup } from './setups.ts';
 
 describe('the setup of piazza-server', () => {
   describe('from a file', () => {
@@ -182,7 +156,7 @@ describe('the setup of piazza-server', () => {
       ])
         expect([...setup(`loadmodule ${file}`).passedOver.keys()], file).to.include('loadmodule');
       expect([...setup('', ['--loadmodule', 'rejson.so']).passedOver.keys()]).to.deep.equal(['loadmodule']);
-      expect(complaints('loadmodule rejson.so\nloadmodule redisgears.so')).to.match(
+      expect(complaints('loadmodule rejson.so\nloadmodule redisgraph.so')).to.match(
         /:2: loadmodule: not supported/,
       );
     });
@@ -237,7 +211,7 @@ describe('the setup of piazza-server', () => {
       ['replicaof a 1', /replicaof: not supported: .*--servers/],
       ['SLAVEOF a 1', /slaveof: not supported/],
       ['loadmodule /m.so', /loadmodule: not supported/],
-      ['loadmodule /rejson.so/redisgears.so', /loadmodule: not supported/],
+      ['loadmodule /rejson.so/redisgraph.so', /loadmodule: not supported/],
       ['loadmodule /geojson.so', /loadmodule: not supported/],
       ['loadmodule /m.so json.so', /loadmodule: not supported/],
       ['loadmodule redisearch.so MINSTEMLEN 2', /loadmodule: search-min-stem-len: not supported/],
