@@ -6,6 +6,9 @@
  */
 import { commandMetadata } from './command-metadata.ts';
 
+/** A slave's own port refuses what concerns all partitions. */
+const AT_GATEWAY = 'instead, at a gateway or at piazza-server';
+
 /** The names, with `|` before a subcommand, and the advice for them. */
 const GROUPS: readonly (readonly [names: string, advice: string])[] = [
   [
@@ -13,15 +16,26 @@ const GROUPS: readonly (readonly [names: string, advice: string])[] = [
     'Piazza does not replicate with Redis: copy data with piazza-client backup and restore, or move-in and move-out',
   ],
   [
-    `failover trimslots cluster|addslots cluster|addslotsrange cluster|bumpepoch cluster|cancelslotmigrations cluster|delslots
-     cluster|delslotsrange cluster|failover cluster|flushslot cluster|flushslots cluster|forget cluster|meet cluster|migrateslots
-     cluster|migration cluster|replicate cluster|reset cluster|saveconfig cluster|set-config-epoch cluster|setslot
-     cluster|syncslots`,
-    'the cluster assigns slots and fails over by itself: start a server to add it, and remove it with piazza-client drain',
+    'failover cluster|failover',
+    'failover is automatic: to move the master of a piazza-server with replicas, send SENTINEL FAILOVER to its --sentinel-port. In a ring, stop a slave with SIGTERM, and it hands over its slots',
   ],
   [
+    `trimslots cluster|cancelslotmigrations cluster|delslots cluster|delslotsrange cluster|flushslots cluster|migrateslots
+     cluster|migration cluster|replicate cluster|setslot cluster|syncslots`,
+    'the cluster assigns slots and replicas by itself, whenever a server joins or leaves: leave this step out',
+  ],
+  [
+    'cluster|forget',
+    'remove a server with piazza-client drain, or a dead one with forget, and take it out of any --servers',
+  ],
+  [
+    'cluster|reset',
+    'a cluster keeps its servers and slots: empty it with FLUSHALL, or start all servers with empty directories',
+  ],
+  ['cluster|flushslot', "delete the keys that CLUSTER GETKEYSINSLOT lists at the slot's owner"],
+  [
     'cluster|count-failure-reports cluster|getslotmigrations cluster|links cluster|slot-stats',
-    'use piazza-client status instead',
+    `use piazza-client status ${AT_GATEWAY}`,
   ],
   ['clusterscan', 'use SCAN, which covers all keys at the gateway and at piazza-server'],
   [
@@ -34,8 +48,8 @@ const GROUPS: readonly (readonly [names: string, advice: string])[] = [
      arseek arset`,
     'arrays are not supported: use a list or a hash instead',
   ],
-  ['ts.nrange ts.nrevrange ts.read', 'use TS.RANGE, TS.REVRANGE or TS.MRANGE instead'],
-  ['ts.querylabels', 'use TS.MGET with WITHLABELS instead'],
+  ['ts.nrange ts.nrevrange ts.read', `use TS.RANGE, TS.REVRANGE or TS.MRANGE ${AT_GATEWAY}`],
+  ['ts.querylabels', `use TS.MGET with WITHLABELS ${AT_GATEWAY}`],
 ];
 
 const advices: ReadonlyMap<string, string> = new Map(
@@ -53,7 +67,7 @@ const NO_TYPE = 'cuckoo filters, count-min sketches, top-k and t-digests are not
 const NO_SEARCH = 'this search command is not supported';
 
 /**
- * What to use instead of a command such as `psync` or `cluster|meet`, ignoring case. Undefined if Redis has no such
+ * What to use instead of a command such as `psync` or `cluster|reset`, ignoring case. Undefined if Redis has no such
  * command either.
  */
 export function adviceFor(name: string): string | undefined {

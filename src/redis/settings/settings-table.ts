@@ -89,6 +89,7 @@ export const idle: readonly Idle[] = [
   ['replica-priority', '100', int],
   ['replica-read-only', 'yes', yesOrNo],
   ['replica-serve-stale-data', 'yes', yesOrNo],
+  ['cluster-node-timeout', '15000', integer()],
 
   // Redis' timers, threads and crash reports.
   ['dynamic-hz', 'yes', yesOrNo],
@@ -117,7 +118,7 @@ export const followed: readonly Idle[] = [
 const UINT_MAX = 2 ** 32 - 1;
 const SYNCS = oneOf('everysec', 'always', 'no');
 
-const FOR_ALL = 'it changes the whole cluster, which cannot be done here or in a transaction';
+const FOR_ALL = 'it changes the whole cluster, so send it outside a transaction';
 
 /**
  * Settings with a fixed value, unless the cluster changes them (`frontend/config/maxmemory-change.ts`). Other values
@@ -144,7 +145,12 @@ export const fixed: readonly Fixed[] = [
   ['maxclients', `${CLIENTS_MAX}`, integer(1, UINT_MAX), 'it follows from the limit of open files'],
   ['timeout', '0', int, 'idle clients are never closed: use CLIENT KILL instead'],
   ['proto-max-bulk-len', `${STRING_BYTES_MAX}`, size(1 << 20), 'only piazza-server can change it'],
-  ['min-replicas-to-write', '0', int, 'start the coordination server with --min-replicas instead'],
+  [
+    'min-replicas-to-write',
+    '0',
+    int,
+    'start all coordination servers with --min-replicas instead, and give it one more, since it counts the owner',
+  ],
   ['cluster-require-full-coverage', 'no', yesOrNo, 'keys are served whenever their own partition can be'],
   ...FIXED_SEARCH_OPTIONS.map(([, name, value]): Fixed => [
     name,
@@ -201,6 +207,17 @@ export const hidden: readonly string[] = ['key-load-delay', 'min-string-size-avo
 export const elsewhere: ReadonlyMap<string, string> = new Map([
   ['requirepass', 'send this to a gateway instead'],
   ['masterauth', 'start all servers with --secret-file instead'],
+]);
+
+const ADVERTISE = 'start the server with --advertise instead';
+const LISTEN = 'Piazza announces the port at which it listens, so start the server with that port';
+
+/** What to do instead of changing a setting that Redis lets clients change, and that is fixed here. */
+export const insteadOfChange: ReadonlyMap<string, string> = new Map([
+  ['cluster-announce-ip', ADVERTISE],
+  ['cluster-announce-hostname', ADVERTISE],
+  ['cluster-announce-port', LISTEN],
+  ['cluster-announce-tls-port', LISTEN],
 ]);
 
 /** The aliases of settings, as in Redis. */

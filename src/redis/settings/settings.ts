@@ -18,7 +18,7 @@ import { namesWith, type Setting, SETTINGS } from './all-settings.ts';
 import { KnownPasswords, REQUIREPASS } from './known-passwords.ts';
 import { type Named, ConfigRewrites } from './rewrites.ts';
 import type { ParsedValue, Reader } from './setting-values.ts';
-import { atStartOnly, elsewhere, hidden, otherNames, ZONE } from './settings-table.ts';
+import { atStartOnly, elsewhere, hidden, insteadOfChange, otherNames, ZONE } from './settings-table.ts';
 import { EVENTS, OUTPUT_LIMITS, tuned, type Tuning, tuningOf } from './tuning.ts';
 import { mergedOutputLimits } from './tuning-values.ts';
 import {
@@ -313,7 +313,7 @@ export class Settings {
   /** The value in its normal form, or the reason for rejecting it. */
   #read(name: string, bytes: Buffer, isFree: boolean): ParsedValue {
     const { read, refusal, less = [] } = settingOf(name);
-    if (read === undefined) return unchanged(this.shownOf(name), bytes);
+    if (read === undefined) return unchanged(name, this.shownOf(name), bytes);
     const found = read(bytes);
     if ('why' in found || refusal === undefined || isFree) return found;
     const live = this.#live?.[name];
@@ -327,8 +327,11 @@ export class Settings {
 }
 
 /** Accepts only the current value of a setting that cannot change. */
-const unchanged = (value: string, bytes: Buffer): ParsedValue =>
-  bytes.equals(Buffer.from(value)) ? { value } : { why: IMMUTABLE };
+function unchanged(name: string, value: string, bytes: Buffer): ParsedValue {
+  if (bytes.equals(Buffer.from(value))) return { value };
+  const instead = insteadOfChange.get(name);
+  return { why: instead === undefined ? IMMUTABLE : `${IMMUTABLE}: ${instead}` };
+}
 
 export const firstNameOf = (name: string): string => otherNames.get(name) ?? name;
 

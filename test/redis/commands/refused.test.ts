@@ -20,9 +20,9 @@ describe('a command that Piazza lacks', () => {
 
   it('is refused with the words on which clients fall back, and is not listed', () => {
     expect(wireOf('PSYNC ? -1')).to.match(/^-ERR unknown command 'PSYNC': .*piazza-client backup/);
-    expect(wireOf('cluster Meet a 1')).to.match(/^-ERR unknown subcommand 'Meet': .*piazza-client drain/);
+    expect(wireOf('cluster Forget a')).to.match(/^-ERR unknown subcommand 'Forget': .*piazza-client drain/);
     expect(wireOf('CF.ADD a 1')).to.match(/^-ERR unknown command 'CF.ADD': .*cuckoo filters/);
-    expect(wireOf('COMMAND INFO psync cluster|meet')).to.equal('*2 $-1 $-1');
+    expect(wireOf('COMMAND INFO psync cluster|reset')).to.equal('*2 $-1 $-1');
   });
 
   it('never says that a file was written where none is', () => {

@@ -32,6 +32,7 @@ import { echoing, notAnInteger, textOf } from '../../resp/errors.ts';
 import { type Integer, integerOf } from '../../resp/parse/integer.ts';
 import { keyRangeCommand } from './key-ranges.ts';
 import { nodeIdOfGateway, nodeIdOfReads, nodeIdOfSlave, shardIdOf } from './node-id.ts';
+import { SETUP_STEPS, type Topology } from './setup-steps.ts';
 import { wait, waitaof } from './waiting.ts';
 import type { CommandSpec } from '../registry.ts';
 
@@ -60,7 +61,7 @@ const notAMaster = new Failure('ERR The specified node is not a master');
 export const viewCommand = (spec: CommandSpec, args: readonly Buffer[], facts: ClusterFacts): Reply =>
   replies[spec.name]?.(args, facts) ?? keyRangeCommand(spec, facts.view);
 
-const OWNERS_TOLD: ReadonlySet<string> = new Set(['slots', 'shards', 'nodes', 'info']);
+const OWNERS_TOLD: ReadonlySet<string> = new Set(['slots', 'shards', 'nodes', 'info', ...SETUP_STEPS.keys()]);
 
 /**
  * Whether the command's reply names slot owners or reports the cluster's health. A node that is partitioned from the
@@ -80,7 +81,8 @@ const replies: Readonly<Record<string, typeof clusterCommand>> = {
 /** Answers a CLUSTER command that has passed `checkCommand`. */
 export function clusterCommand(args: readonly Buffer[], facts: ClusterFacts): Reply {
   const [, subcommand = EMPTY, argument = EMPTY] = args;
-  switch (subcommand.toString('latin1').toLowerCase()) {
+  const name = subcommand.toString('latin1').toLowerCase();
+  switch (name) {
     case 'slots':
       return slots(facts.view);
     case 'shards':
@@ -92,8 +94,21 @@ export function clusterCommand(args: readonly Buffer[], facts: ClusterFacts): Re
     case 'keyslot':
       return slotOfKey(key(argument), facts.view.settings, facts.database);
     default:
-      return aboutNode(args, facts);
+      return SETUP_STEPS.get(name)?.(args.slice(2), topologyOf(facts)) ?? aboutNode(args, facts);
   }
+}
+
+function topologyOf({ view, answerer }: ClusterFacts): Topology {
+  const owned = ownedSpansOf(view);
+  const addresses = clientNodesOf(view).map(({ record, port }) => ({ host: record.host, port }));
+  const isMaster = answerer.kind === 'slave' && answerer.isForReads !== true;
+  return {
+    addresses: answerer.kind === 'gateway' ? [answerer, ...addresses] : addresses,
+    ownSpans: (isMaster ? owned.get(answerer.id) : undefined) ?? [],
+    assignedSpans: [...owned.values()].flat(),
+    ownEpoch: ownEpochOf(view, answerer),
+    highestEpoch: Math.max(0, ...[...owned.keys()].map((id) => epochOf(view, id))),
+  };
 }
 
 /** The subcommands about a single node: either this node, or the node given as an argument. */
@@ -289,6 +304,9 @@ const epochOf = (view: View, id: SlaveId): number =>
     0,
   );
 
+const ownEpochOf = (view: View, answerer: Answerer): number =>
+  answerer.kind === 'slave' ? epochOf(view, answerer.id) : view.epoch;
+
 function info({ view, answerer }: ClusterFacts): string {
   const counts = slotCountsOf(view);
   const gateways = answerer.kind === 'gateway' ? 1 : 0;
@@ -301,7 +319,7 @@ function info({ view, answerer }: ClusterFacts): string {
     ['cluster_known_nodes', clientNodesOf(view).length + gateways],
     ['cluster_size', ownedSpansOf(view).size],
     ['cluster_current_epoch', view.epoch],
-    ['cluster_my_epoch', answerer.kind === 'slave' ? epochOf(view, answerer.id) : view.epoch],
+    ['cluster_my_epoch', ownEpochOf(view, answerer)],
   ];
   return fields.map(([name, value]) => `${name}:${value}\r\n`).join('');
 }
@@ -330,6 +348,8 @@ const help: Reply = [
   'SLOTS',
   '    Return information about slots range mappings. Each range is made of:',
   '    start, end, master and replicas IP addresses, ports and ids',
+  'ADDSLOTS, ADDSLOTSRANGE, BUMPEPOCH, MEET, SAVECONFIG, SET-CONFIG-EPOCH',
+  '    Succeed if their result holds already. The cluster sets itself up.',
   'HELP',
   '    Prints this help.',
 ].map((line) => new Simple(line));

@@ -348,3 +348,39 @@ describe('WAIT', () => {
     expect([0, 1, 2, 3, 4, 5, 6].map((copies) => wait('raft', copies))).to.deep.equal([0, 1, 1, 2, 2, 3, 3]);
   });
 });
+
+describe("a step of a Redis Cluster's set-up", () => {
+  const second: Answerer = { kind: 'slave', id: slaveId('s2') };
+  const unfounded = viewOf([slave(1)], []);
+  const local = viewOf([{ ...slave(1), host: 'localhost' }], []);
+  const steps: readonly (readonly [line: string, reply: RegExp, answerer?: Answerer, view?: View])[] = [
+    ['ADDSLOTSRANGE 0 8191 8192 12287', /^\+OK/],
+    ['ADDSLOTSRANGE 0 16383', /^-ERR Slot 12288 is already busy: .*leave this step out/],
+    ['ADDSLOTSRANGE 0 16383', /^-CLUSTERDOWN Slot 0 has no owner yet/, asSlave, unfounded],
+    ['ADDSLOTSRANGE 0 5 5 9', /^-ERR Slot 5 specified multiple times/],
+    ['ADDSLOTSRANGE 9 5', /^-ERR start slot number 9 is greater than end slot number 5/],
+    ['ADDSLOTSRANGE 0 1 2', /^-ERR wrong number of arguments/],
+    ['ADDSLOTS 0 12287', /^\+OK/],
+    ['ADDSLOTS 0', /^-ERR Slot 0 is already busy/, asReader],
+    ['ADDSLOTS 0', /^-ERR Slot 0 is already busy/, asGateway],
+    ['ADDSLOTS 16384', /^-ERR Invalid or out of range slot/],
+    ['ADDSLOTS x', /^-ERR Invalid or out of range slot/],
+    ['MEET 10.0.0.1 7002 17002', /^\+OK/],
+    ['MEET 10.0.0.9 7000', /^\+OK/, asGateway],
+    ['MEET 127.0.0.1 7001', /^\+OK/, asSlave, local],
+    ['MEET 10.0.0.1 7004', /^-ERR 10.0.0.1:7004 is not in CLUSTER NODES.*--servers/],
+    ['MEET 10.0.0.2 7001', /^-ERR 10.0.0.2:7001 is not in CLUSTER NODES/],
+    ['MEET 10.0.0.1 x', /^-ERR Invalid base port specified: x/],
+    ['SET-CONFIG-EPOCH 5', /^\+OK/],
+    ['SET-CONFIG-EPOCH 1', /^-ERR the cluster numbers its epochs by itself/],
+    ['SET-CONFIG-EPOCH -1', /^-ERR Invalid config epoch specified: -1/],
+    ['BUMPEPOCH', /^\+STILL 6/, second],
+    ['BUMPEPOCH', /^-ERR the cluster numbers its epochs by itself/],
+    ['SAVECONFIG', /^\+OK/],
+  ];
+
+  it('succeeds only if its result holds already', () => {
+    for (const [line, reply, answerer, view] of steps)
+      expect(encodeReply(ask(line, view, answerer), 2).toString(), line).to.match(reply);
+  });
+});
