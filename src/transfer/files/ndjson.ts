@@ -212,7 +212,8 @@ function whyNotJson(text: string, reason: string): string {
   if (text.includes('\0')) return 'has zero bytes, as in UTF-16: save the file as UTF-8';
   if (text.startsWith('[')) return AN_ARRAY;
   if (text === '{') return 'has only the start of an object: put each object on a line of its own';
-  return text.startsWith('{') ? `is not JSON: ${reason}` : 'is not JSON';
+  // The reason may quote several lines of an indented record.
+  return text.startsWith('{') ? `is not JSON: ${reason.replaceAll(/\s+/g, ' ')}` : 'is not JSON';
 }
 
 function recordOf(fields: ReadonlyMap<string, unknown>, written: readonly Field[]): ParsedRecord {
@@ -259,6 +260,7 @@ function valuesIn(
   const [type, content, encoding = 'utf8'] = ['type', 'value', 'encoding'].map((name) => fields.get(name));
   const { source = '' } = written.find(({ name }) => name === 'value') ?? {};
   if (!isCollectionType(type)) {
+    if (Array.isArray(content)) return 'must be a string, unless "type" is hash, list, set or zset';
     const value = textOf(content, source, encoding);
     if (typeof value === 'string') return value;
     return value.length > PART_BYTES_MAX ? chained(partsOfString(value)) : [{ value }];

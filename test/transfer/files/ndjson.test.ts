@@ -156,6 +156,7 @@ describe('a record', () => {
     '{"key":"k","value":"\\udc00"}': 'has no valid "value", which has half of a character',
     '{"key":"k","value":true}': 'must be a string',
     '{"key":"k","value":["a"]}': 'must be a string',
+    '{"key":"k","value":["a"],"type":"List"}': 'unless "type" is hash, list, set or zset',
     '{"key":"k","value":"a","type":"list"}': 'must be a list, with the texts of the list',
     '{"key":"k","value":["a",null],"type":"list"}': 'must be a string',
     '{"key":"k","value":[],"type":"set"}': 'is a set with nothing',
