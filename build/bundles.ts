@@ -3,8 +3,9 @@
  * dashboard and of the laboratory.
  *
  *     ring.js, style.css   the dashboard
+ *     data.js              its data browser, loaded on demand
  *     tree.js, tree.css    its tree of a JSON document, which is loaded when a document is opened
- *     reports.js           its pages Clients, Search and Slow log, and its view of filters and series, loaded on demand
+ *     reports.js           its pages Clients, Search and Slow log, loaded on demand
  *     lab.js, lab.css      the laboratory's page
  *     world.js             its worker: the simulator (`world.ts`)
  *
@@ -12,6 +13,7 @@
  */
 import { createHash } from 'node:crypto';
 import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
 
 import { build, type Plugin } from 'esbuild';
 
@@ -21,13 +23,13 @@ import { forBrowsers, worldOptions } from './world.ts';
 
 const TARGET = 'dist/dashboard';
 
-/** Leaves the tree and the reports out of the dashboard's bundle. */
+/** Leaves what is loaded on demand out of the bundle that imports it. An entry is named for the folder of its `io`. */
 const entriesApart: Plugin = {
   name: 'entries-apart',
   setup: (bundler) =>
-    bundler.onResolve({ filter: /\/io\/entry\.tsx$/ }, ({ kind, path }) =>
+    bundler.onResolve({ filter: /\/io\/entry\.tsx$/ }, ({ kind, path, resolveDir }) =>
       kind === 'dynamic-import'
-        ? { path: `./${path.split('/').at(-3) ?? ''}.js`, external: true }
+        ? { path: `./${basename(join(resolveDir, path, '../..'))}.js`, external: true }
         : undefined,
     ),
 };
@@ -42,6 +44,7 @@ const pages = await build({
   outdir: TARGET,
   entryPoints: [
     { out: 'ring', in: 'src/dashboard/io/main.tsx' },
+    { out: 'data', in: 'src/dashboard/data/io/entry.tsx' },
     { out: 'tree', in: 'src/dashboard/data/tree/io/entry.tsx' },
     { out: 'reports', in: 'src/dashboard/reports/io/entry.tsx' },
     { out: 'lab', in: 'src/dashboard/lab/io/main.tsx' },

@@ -2,7 +2,7 @@
 import { useEffect, useState } from 'preact/hooks';
 
 import { isOneRedis } from '../../status/diagnosis/machines.ts';
-import { Data } from '../data/parts/data.tsx';
+import { LazyData } from '../data/parts/lazy-data.tsx';
 import { type Present, usePresent } from '../io/diagnosis.ts';
 import type { LiveUpdates } from '../io/live.ts';
 import { useUpdates } from '../io/updates.ts';
@@ -76,24 +76,13 @@ interface ToolsProps extends Pick<RingProps, 'scene' | 'theme'> {
 function Tools({ page, scene, theme, present }: ToolsProps) {
   const { status, lastStatus, diagnosis } = present;
   const [database, select] = useState(0);
-  const choice = (
-    <DatabaseChoice
-      count={scene.settings.databases ?? 1}
-      status={status}
-      database={database}
-      onChoose={select}
-    />
-  );
+  const databases = { count: scene.settings.databases ?? 1, status, database, onChoose: select };
   return (
     <>
       {page === 'machines' ? (
         <Machines status={status} findings={diagnosis.findings} scene={scene} theme={theme} />
       ) : undefined}
-      {page === 'data' ? (
-        <Data scene={scene} theme={theme} database={database}>
-          {choice}
-        </Data>
-      ) : undefined}
+      {page === 'data' ? <LazyData scene={scene} theme={theme} databases={databases} /> : undefined}
       {page === 'clients' && lastStatus ? (
         <LazyReport page={page} scene={scene} status={status} isOneList={isOneRedis(lastStatus)} />
       ) : undefined}
@@ -101,7 +90,7 @@ function Tools({ page, scene, theme, present }: ToolsProps) {
         <LazyReport page={page} scene={scene} status={status} isOneList={hasOneList(present)} />
       ) : undefined}
       <CommandLine scene={scene} isShown={page === 'cli'} database={database} onSelect={select}>
-        {choice}
+        <DatabaseChoice {...databases} />
       </CommandLine>
     </>
   );

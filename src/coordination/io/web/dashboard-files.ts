@@ -33,9 +33,17 @@ const POLICY = [
 const FILES: ReadonlyMap<string, string> = new Map([
   ['/', 'index.html'],
   ['/lab', 'lab.html'],
-  ...['style.css', 'ring.js', 'tree.css', 'tree.js', 'reports.js', 'lab.css', 'lab.js', 'world.js'].map(
-    (name) => [`/${name}`, name] as const,
-  ),
+  ...[
+    'style.css',
+    'ring.js',
+    'data.js',
+    'tree.css',
+    'tree.js',
+    'reports.js',
+    'lab.css',
+    'lab.js',
+    'world.js',
+  ].map((name) => [`/${name}`, name] as const),
 ]);
 
 export function dashboardFiles(folder: URL, otherwise: HttpRoute): ReadonlyMap<string, HttpRoute> {

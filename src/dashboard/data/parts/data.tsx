@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks';
 
 import type { Theme } from '../../hues.ts';
 import { useRefresh } from '../../io/requests.ts';
+import { DatabaseChoice } from '../../parts/widgets.tsx';
 import type { Scene } from '../../scene.ts';
 import type { Located } from '../io/keyspace.ts';
 import { KeyList } from './key-list.tsx';
@@ -12,12 +13,11 @@ import { NewKey } from './new-key.tsx';
 export interface DataProps {
   readonly scene: Scene;
   readonly theme: Theme;
-  readonly database: number;
-  /** The database selector. */
-  readonly children: preact.ComponentChildren;
+  readonly databases: Parameters<typeof DatabaseChoice>[0];
 }
 
-export function Data({ scene, theme, database, children }: DataProps) {
+export function Data({ scene, theme, databases }: DataProps) {
+  const { database } = databases;
   const [chosen, choose] = useState<Located>();
   const [isAdding, setAdding] = useState(false);
   const [listings, onKeysChanged] = useRefresh();
@@ -37,7 +37,7 @@ export function Data({ scene, theme, database, children }: DataProps) {
         onOpen={(key) => choose({ database, key })}
         onNew={() => setAdding(true)}
       >
-        {children}
+        <DatabaseChoice {...databases} />
       </KeyList>
       {opened === undefined ? (
         <p class="empty">Select a key to see and change its value.</p>

@@ -16,7 +16,7 @@ import { DocumentValue } from './document-value.tsx';
 import { Elements } from './elements.tsx';
 import { Delete, Seconds, Type, type ValueProps } from './fields.tsx';
 import { Groups } from './groups.tsx';
-import { LoadedModuleValue } from './loaded-module-value.tsx';
+import { ModuleValue } from './module-value.tsx';
 import { StringValue } from './string-value.tsx';
 import { useKeyPartition } from '../../io/key-partition.ts';
 
@@ -68,7 +68,7 @@ function Value(props: ValueProps) {
   const { type } = props.facts;
   if (type === DOCUMENT) return <DocumentValue {...props} />;
   const info = MODULE_TYPES.get(type)?.info;
-  if (info !== undefined) return <LoadedModuleValue {...props} info={info} />;
+  if (info !== undefined) return <ModuleValue {...props} info={info} />;
   const kind = KINDS.get(type);
   return kind === undefined ? <StringValue {...props} /> : <Elements {...props} key={type} kind={kind} />;
 }

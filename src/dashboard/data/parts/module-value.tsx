@@ -9,7 +9,7 @@ import { isList, scalarOf, shownText } from '../../replies.ts';
 import { fieldsOf, pathOf, plotOf, type Point, pointsOf, TIME_SERIES } from '../module-types.ts';
 import type { ValueProps } from './fields.tsx';
 
-export interface ModuleProps extends ValueProps {
+interface ModuleProps extends ValueProps {
   /** The command that describes the value. */
   readonly info: string;
 }

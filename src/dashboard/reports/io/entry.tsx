@@ -1,12 +1,10 @@
 /**
  * The entry point of the separately loaded bundle with the Clients, Search, Slow log and Hot keys pages. The bundle has
- * its own copy of Preact, and its pages need no unmounting. It also finds the partitions of keys, and shows Bloom
- * filters, time series and vector sets.
+ * its own copy of Preact, and its pages need no unmounting. It also finds the partitions of keys.
  */
 import { render } from 'preact';
 
 import type { Status } from '../../../common/message/admin.ts';
-import { type ModuleProps, ModuleValue } from '../../data/parts/module-value.tsx';
 import { Clients } from '../../parts/clients.tsx';
 import { HotKeys } from '../../parts/hot-keys.tsx';
 import { SlowLog } from '../../parts/slow-log.tsx';
@@ -29,6 +27,3 @@ function Report({ page, scene, status, isOneList }: ReportProps) {
 }
 
 export const show = (place: Element, props: ReportProps): void => render(<Report {...props} />, place);
-
-export const showValue = (place: Element, props: ModuleProps): void =>
-  render(<ModuleValue {...props} />, place);
