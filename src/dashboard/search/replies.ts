@@ -26,11 +26,18 @@ export function resultsIn(reply: ConsoleReply): Results {
   return { total: Number(argOf(total)), hits };
 }
 
-/** The index's fields from an FT.INFO reply, each formatted as `@name TYPE`. */
-export const schemaIn = (info: ConsoleReply): readonly string[] =>
-  listOf(memberOf(info, 'attributes')).map(
-    (field) => `@${nameOf(memberOf(field, 'attribute'))} ${argOf(memberOf(field, 'type'))}`,
-  );
+export interface SchemaField {
+  readonly name: string;
+  /** Such as TEXT or TAG. */
+  readonly type: string;
+}
+
+/** The index's fields from an FT.INFO reply. */
+export const schemaIn = (info: ConsoleReply): readonly SchemaField[] =>
+  listOf(memberOf(info, 'attributes')).map((field) => ({
+    name: nameOf(memberOf(field, 'attribute')),
+    type: argOf(memberOf(field, 'type')),
+  }));
 
 const memberOf = (pairs: ConsoleReply, name: string): ConsoleReply | undefined =>
   inGroupsOf(2, listOf(pairs)).find(([one]) => argOf(one) === name)?.[1];
