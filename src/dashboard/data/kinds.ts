@@ -15,6 +15,7 @@ import {
   type Row,
 } from './kind.ts';
 import { stream } from './stream.ts';
+import { scoreIn } from './typed-numbers.ts';
 
 export const SCORE = 'Score';
 
@@ -103,13 +104,13 @@ const zset: Kind = {
   },
   add: (key, [member = '', score = '']) => ({
     checks: [{ ...absent(['ZSCORE', key, member], 'member'), is: undefined }],
-    writes: [['ZADD', key, score, member]],
+    writes: [['ZADD', key, scoreIn(score), member]],
   }),
   change(key, chosen, cells) {
     const [member = '', score = ''] = cells;
     const removal = this.remove(key, chosen);
     if (member === nameOf(chosen.row))
-      return { checks: removal.checks, writes: [['ZADD', key, score, member]] };
+      return { checks: removal.checks, writes: [['ZADD', key, scoreIn(score), member]] };
     return renaming(this.add(key, cells, undefined), removal);
   },
   remove: (key, { row }) => ({

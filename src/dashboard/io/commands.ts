@@ -6,11 +6,23 @@ export type Options = Omit<ConsoleRequest, 'commands'>;
 
 export const POST = { method: 'POST', headers: { 'content-type': 'application/json' } };
 
-/** Rejects with an `Error` for the user if the server does not answer. */
+/** A server answers each command within seconds, if only with an error. The rest is for a slow network. */
+const ANSWER_MS_MAX = 60_000;
+
+/** A request may have been carried out although its answer was lost. */
+const NO_ANSWER = 'The server did not answer, so the outcome is unknown.';
+
+/** The statuses with which a proxy says that the server behind it did not answer. */
+const PROXY_FAILURES: ReadonlySet<number> = new Set([502, 504]);
+
+/** Rejects with an `Error` for the user if the server refuses, or does not answer. */
 export async function fetchJson<T>(path: string, init?: RequestInit): Promise<T> {
-  const response = await fetch(path, init);
-  const body = await response.text();
-  if (!response.ok) throw new Error(body.trim());
+  const { response, body } = await fetch(path, { signal: AbortSignal.timeout(ANSWER_MS_MAX), ...init })
+    .then(async (answer) => ({ response: answer, body: await answer.text() }))
+    .catch((cause: unknown) => {
+      throw new Error(NO_ANSWER, { cause });
+    });
+  if (!response.ok) throw new Error(PROXY_FAILURES.has(response.status) ? NO_ANSWER : body.trim());
   return JSON.parse(body) as T; // From our own server.
 }
 

@@ -34,18 +34,19 @@ export interface Action {
   readonly error: string | undefined;
 }
 
-export function useAction(): Action {
+/** An error is shown only while `subject`, such as the loaded value that the action was about, stays the same. */
+export function useAction(subject?: unknown): Action {
   const [isRunning, setRunning] = useState(false);
-  const [error, fail] = useState<string>();
+  const [failure, fail] = useState<{ readonly subject: unknown; readonly text: string }>();
   const start = (action: () => Promise<void>): void => {
     if (isRunning) return;
     setRunning(true);
     fail(undefined);
     action()
-      .catch((thrown: unknown) => fail(messageOf(thrown)))
+      .catch((thrown: unknown) => fail({ subject, text: messageOf(thrown) }))
       .finally(() => setRunning(false));
   };
-  return { start, isRunning, error };
+  return { start, isRunning, error: failure?.subject === subject ? failure?.text : undefined };
 }
 
 /** A counter, and a function that increments it. Pass the counter to `useAsked` as an input to trigger reloads. */

@@ -7,6 +7,7 @@ import { type Present, usePresent } from '../io/diagnosis.ts';
 import type { LiveUpdates } from '../io/live.ts';
 import { useUpdates } from '../io/updates.ts';
 import { usePlaying } from '../io/playback.ts';
+import { useTabState } from '../io/tab-state.ts';
 import { useTheme } from '../io/theme.ts';
 import { bytesOf } from '../keys.ts';
 import { CommandLine } from './command-line.tsx';
@@ -75,8 +76,10 @@ interface ToolsProps extends Pick<RingProps, 'scene' | 'theme'> {
 /** The pages that always show live data, even during a replay. */
 function Tools({ page, scene, theme, present }: ToolsProps) {
   const { status, lastStatus, diagnosis } = present;
-  const [database, select] = useState(0);
-  const databases = { count: scene.settings.databases ?? 1, status, database, onChoose: select };
+  const count = scene.settings.databases ?? 1;
+  const [chosen, select] = useTabState('database', 0);
+  const database = chosen < count ? chosen : 0;
+  const databases = { count, status, database, onChoose: select };
   return (
     <>
       {page === 'machines' ? (

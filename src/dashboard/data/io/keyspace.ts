@@ -4,6 +4,7 @@ import { errorIn, isPartial, listOf, textsOf, startOf, argOf } from '../../repli
 import { type Options, run, runOne } from '../../io/commands.ts';
 import { KINDS } from '../kinds.ts';
 import { fieldsOf, MODULE_TYPES } from '../module-types.ts';
+import { secondsIn } from '../typed-numbers.ts';
 
 /** The number of keys that are scanned before the list is shown as incomplete. */
 const LOOKED_AT = 20_000;
@@ -73,6 +74,10 @@ function sizeIn(type: string, reply: ConsoleReply | undefined): number {
   return Number(argOf(field === undefined ? reply : fieldsOf(reply).get(field)));
 }
 
+/** What users call the type that TYPE returns. */
+export const typeNameOf = (type: string): string =>
+  type === DOCUMENT ? 'JSON' : (MODULE_TYPES.get(type)?.name ?? type);
+
 /** What the size of a key counts. Undefined for bytes. */
 export const unitsOf = (type: string): readonly [one: string, many: string] | undefined =>
   (KINDS.get(type) ?? MODULE_TYPES.get(type))?.units;
@@ -130,7 +135,7 @@ export interface Located {
 
 /** `seconds` is the user's input. If it is empty, the key never expires. */
 export async function setExpiry({ database, key }: Located, seconds: string): Promise<void> {
-  await runOne(seconds === '' ? ['PERSIST', key] : ['EXPIRE', key, seconds], { database });
+  await runOne(seconds === '' ? ['PERSIST', key] : ['EXPIRE', key, secondsIn(seconds)], { database });
 }
 
 export async function deleteKey({ database, key }: Located): Promise<void> {

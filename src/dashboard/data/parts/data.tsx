@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks';
 
 import type { Theme } from '../../hues.ts';
 import { useRefresh } from '../../io/requests.ts';
+import { useTabState } from '../../io/tab-state.ts';
 import { DatabaseChoice } from '../../parts/widgets.tsx';
 import type { Scene } from '../../scene.ts';
 import type { Located } from '../io/keyspace.ts';
@@ -18,7 +19,7 @@ export interface DataProps {
 
 export function Data({ scene, theme, databases }: DataProps) {
   const { database } = databases;
-  const [chosen, choose] = useState<Located>();
+  const [chosen, choose] = useTabState<Located | undefined>('open-key', undefined);
   const [isAdding, setAdding] = useState(false);
   const [listings, onKeysChanged] = useRefresh();
   const [edits, onEdited] = useRefresh();
@@ -43,7 +44,7 @@ export function Data({ scene, theme, databases }: DataProps) {
         <p class="empty">Select a key to see and change its value.</p>
       ) : (
         <KeyPanel
-          key={opened.key}
+          key={`${database} ${opened.key}`}
           scene={scene}
           theme={theme}
           located={opened}

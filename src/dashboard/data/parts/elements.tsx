@@ -28,7 +28,7 @@ export function Elements({ located, kind, facts, onChanged }: ElementsProps) {
   const { database, key } = located;
   const [place, go] = useState(FIRST_PAGE);
   const [opened, open] = useState<{ readonly chosen?: Chosen }>();
-  const opening = useAction();
+  const opening = useAction(facts);
   const {
     value: page,
     error,
@@ -125,7 +125,7 @@ function Table({ kind: { id, columns, hasPairs }, rows, onOpen }: TableProps) {
 const expiryText = ({ expiresAt = 0 }: ReadRow): string =>
   expiresAt > 0 ? new Date(expiresAt).toLocaleString('sv') : '';
 
-const Cell = ({ text, isName = false }: { readonly text: Text; readonly isName?: boolean }) => (
+export const Cell = ({ text, isName = false }: { readonly text: Text; readonly isName?: boolean }) => (
   <>
     {isCut(text) ? <small class="cut">{bytesText(text.bytes)}</small> : undefined}
     <bdi>{isName ? shownName(text) : shownText(text)}</bdi>

@@ -5,7 +5,7 @@ import { WHOLE_BYTES_MAX } from '../../../common/message/console.ts';
 import { bytesText } from '../../../common/text/amounts.ts';
 import { bytesOf, shown } from '../../keys.ts';
 import { isCut, type Text } from '../../replies.ts';
-import type { Facts, Located } from '../io/keyspace.ts';
+import { type Facts, type Located, typeNameOf } from '../io/keyspace.ts';
 import { SCORE } from '../kinds.ts';
 import type { Draft } from '../value-draft.ts';
 
@@ -17,7 +17,11 @@ export interface ValueProps {
   readonly onChanged: () => void;
 }
 
-export const Type = ({ type }: { readonly type: string }) => <span class={`type ${type}`}>{type}</span>;
+export const Type = ({ type }: { readonly type: string }) => (
+  <span class={`type ${type}`} title={type}>
+    {typeNameOf(type)}
+  </span>
+);
 
 interface FieldProps {
   readonly name: string;

@@ -4,6 +4,7 @@ import { useEffect, useMemo, useState } from 'preact/hooks';
 import { bytesText } from '../../../common/text/amounts.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import { useAsked } from '../../io/requests.ts';
+import { useTabState } from '../../io/tab-state.ts';
 import {
   bytesOf,
   expiryText,
@@ -55,7 +56,7 @@ const searchFor = (typed: string): Search => ({
 
 export function KeyList(props: KeyListProps) {
   const { database, listings, onNew, children } = props;
-  const [{ typed, pattern, prefix }, search] = useState(searchFor(''));
+  const [{ typed, pattern, prefix }, search] = useTabState('key-search', searchFor(''));
   const onFolder = (name: string): void =>
     search({ typed: shownText(name), pattern: prefixPattern(name), prefix: name });
   const { found, error, more } = useKeys(database, { typed, pattern, prefix }, listings);

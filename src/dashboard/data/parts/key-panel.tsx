@@ -1,5 +1,5 @@
 /** The panel for one key: its type, size, partition, time to live and value. */
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 
 import { bytesText } from '../../../common/text/amounts.ts';
 import { hueOf, type Theme } from '../../hues.ts';
@@ -32,7 +32,10 @@ export function KeyPanel({ scene, theme, located, onEdited, onDeleted }: KeyPane
   const { database, key } = located;
   const [loads, load] = useRefresh();
   const { value, error } = useAsked(async () => (await factsOf(database, [key]))[0] ?? GONE, [loads]);
-  const facts = typeof value === 'object' ? value : undefined;
+  // A reload that gets no answer keeps the value on the page, and with it an open dialog and what was typed there.
+  const latest = useRef(value);
+  latest.current = value ?? latest.current;
+  const facts = typeof latest.current === 'object' ? latest.current : undefined;
   const reload = (): void => {
     load();
     onEdited();
@@ -68,14 +71,14 @@ function Value(props: ValueProps) {
   const { type } = props.facts;
   if (type === DOCUMENT) return <DocumentValue {...props} />;
   const info = MODULE_TYPES.get(type)?.info;
-  if (info !== undefined) return <ModuleValue {...props} info={info} />;
+  if (info !== undefined) return <ModuleValue {...props} key={type} info={info} />;
   const kind = KINDS.get(type);
   return kind === undefined ? <StringValue {...props} /> : <Elements {...props} key={type} kind={kind} />;
 }
 
 function Lifetime({ located, facts, onChanged, onDeleted }: ValueProps & { readonly onDeleted: () => void }) {
   const [typed, type] = useState<string>();
-  const { start, error } = useAction();
+  const { start, error } = useAction(facts);
   const save = async (): Promise<void> => {
     if (typed === undefined) return;
     await setExpiry(located, typed);

@@ -4,8 +4,9 @@ import { useState } from 'preact/hooks';
 import { useAction } from '../../io/requests.ts';
 import { Dialog, ErrorMessage } from '../../parts/widgets.tsx';
 import { apply } from '../io/elements.ts';
-import { DOCUMENT, STRING } from '../io/keyspace.ts';
+import { DOCUMENT, STRING, typeNameOf } from '../io/keyspace.ts';
 import { KINDS } from '../kinds.ts';
+import { secondsIn } from '../typed-numbers.ts';
 import { type Draft, valuesOf } from '../value-draft.ts';
 import { BLANK, Field, Fields, PairButtons, Seconds } from './fields.tsx';
 
@@ -34,7 +35,7 @@ export function NewKey({ database, onAdded, onClose }: NewKeyProps) {
       { database, key },
       {
         checks: [{ command: ['EXISTS', key], is: '0', otherwise: 'This key already exists.' }],
-        writes: seconds === '' ? writes : [...writes, ['EXPIRE', key, seconds]],
+        writes: seconds === '' ? writes : [...writes, ['EXPIRE', key, secondsIn(seconds)]],
       },
     );
     onAdded(key);
@@ -51,7 +52,9 @@ export function NewKey({ database, onAdded, onClose }: NewKeyProps) {
       <div class="tools">
         <select aria-label="Type" onChange={({ currentTarget }) => setType(currentTarget.value)}>
           {[STRING, ...KINDS.keys(), DOCUMENT].map((one) => (
-            <option key={one}>{one}</option>
+            <option key={one} value={one}>
+              {typeNameOf(one)}
+            </option>
           ))}
         </select>
         <Seconds value={seconds} onChange={setSeconds} />

@@ -27,7 +27,7 @@ export function StringValue({ located, facts, onChanged }: ValueProps) {
   const untouched = useMemo(() => draftOf(stored ?? ''), [stored]);
   const [typed, type] = useState<Typed>();
   const [saved, setSaved] = useState<string>();
-  const { start, isRunning, error } = useAction();
+  const { start, isRunning, error } = useAction(facts);
   if (stored === undefined) return <ErrorMessage text={asked.error} />;
   const draft = typed?.over === stored ? typed.draft : untouched;
   const save = async (): Promise<void> => {

@@ -20,7 +20,7 @@ interface Opened {
 export function Tree({ located, facts, onChanged }: ValueProps) {
   const { value: root, error } = useAsked(() => readRoot(located), [facts]);
   const [opened, open] = useState<Opened>();
-  const opening = useAction();
+  const opening = useAction(facts);
   const onOpen = (value: Value): void =>
     opening.start(async () => {
       const match = await readMatch(located, value);
