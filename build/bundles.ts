@@ -3,6 +3,7 @@
  * dashboard and of the laboratory.
  *
  *     ring.js, style.css   the dashboard
+ *     charts.js            what draws its charts, loaded on demand
  *     data.js              its data browser, loaded on demand
  *     tree.js, tree.css    its tree of a JSON document, which is loaded when a document is opened
  *     reports.js           its pages Clients, Search and Slow log, loaded on demand
@@ -44,6 +45,7 @@ const pages = await build({
   outdir: TARGET,
   entryPoints: [
     { out: 'ring', in: 'src/dashboard/io/main.tsx' },
+    { out: 'charts', in: 'src/dashboard/charts/io/entry.tsx' },
     { out: 'data', in: 'src/dashboard/data/io/entry.tsx' },
     { out: 'tree', in: 'src/dashboard/data/tree/io/entry.tsx' },
     { out: 'reports', in: 'src/dashboard/reports/io/entry.tsx' },

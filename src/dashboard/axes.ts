@@ -1,4 +1,4 @@
-/** The tick marks of chart axes. */
+/** The ranges and labels of chart axes. */
 
 /** Rounds up to 1, 2, 4, 6, 8 or 10 times a power of ten, so that half of the result is a round number, too. */
 export function topOf(highest: number): number {
@@ -6,17 +6,28 @@ export function topOf(highest: number): number {
   return Number((([1, 2, 4, 6, 8].find((step) => step * power >= highest) ?? 10) * power).toPrecision(1));
 }
 
-const compact = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 3 });
+/** A double has this many reliable digits. Further ones come from rounding, as in 0.1 + 0.2. */
+const DIGITS_MAX = 15;
 
-/** A tick label, such as 0.5, 250 or 40K. */
-export const markText = (value: number): string => compact.format(value);
+const formatOf = (notation: 'compact' | 'standard' | 'scientific'): Intl.NumberFormat =>
+  new Intl.NumberFormat('en', { notation, maximumSignificantDigits: DIGITS_MAX });
 
-const TIME_STEPS_MS = [30_000, 60_000, 180_000];
-const TIME_MARKS_MAX = 5;
+const COMPACT = formatOf('compact');
+const STANDARD = formatOf('standard');
+const SCIENTIFIC = formatOf('scientific');
 
-/** The ticks of a time axis, at round times of day. */
-export function timesIn(from: number, to: number): readonly number[] {
-  const step = TIME_STEPS_MS.find((ms) => (to - from) / ms <= TIME_MARKS_MAX) ?? to - from;
-  const first = Math.ceil(from / step);
-  return Array.from({ length: Math.floor(to / step) - first + 1 }, (_, index) => (first + index) * step);
+const isExtreme = (size: number): boolean => size >= 1e15 || (size > 0 && size < 1e-6);
+
+const hasDigitsMax = (digits: number, value: number): boolean =>
+  Number(value.toPrecision(digits)) === Number(value.toPrecision(DIGITS_MAX));
+
+/** The labels of an axis' ticks. They are short, such as 40K, only if that rounds none of them. */
+export function markTexts(values: readonly number[]): readonly string[] {
+  const plain = values.every((value) => hasDigitsMax(3, value)) ? COMPACT : STANDARD;
+  const format = isExtreme(Math.max(...values.map(Math.abs))) ? SCIENTIFIC : plain;
+  return values.map((value) => (value === 0 ? '0' : format.format(value)));
 }
+
+/** The power of ten in which values of up to this size are drawn, since uPlot finds no ticks for extreme ones. */
+export const unitOf = (size: number): number =>
+  isExtreme(size) ? Number(`1e${Math.max(-300, Math.floor(Math.log10(size)))}`) : 1;

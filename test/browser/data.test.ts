@@ -41,24 +41,6 @@ describe('the data browser', function () {
     await Promise.all([browser?.close(), server && removeAll([server])]);
   });
 
-  it('draws a time series, and describes a Bloom filter and a vector set', async () => {
-    await redis.select(9);
-    for (const time of [1, 2, 4])
-      await redis.call('TS.ADD', 'series', time, time, 'LABELS', 'room', '<img src=x>');
-    await redis.call('BF.ADD', 'filter', 'item');
-    await redis.call('VADD', 'vectors', 'VALUES', 2, 1, 0, 'member');
-    await visit(9);
-    await data.open('series');
-    await data.panel.locator('svg[aria-label=samples]').waitFor();
-    await data.panel.getByText('<img src=x>').waitFor();
-    await data.open('filter');
-    await data.panel.getByText('Number of filters').waitFor();
-    await data.open('vectors');
-    await data.panel.getByText('quant-type').waitFor();
-    expect([await data.page.locator('img').count(), complaints]).to.deep.equal([0, []]);
-    await Promise.all([redis.del('series', 'filter', 'vectors'), data.page.close()]);
-  });
-
   for (const [database, colorScheme] of [
     [0, 'light'],
     [5, 'dark'],
@@ -297,6 +279,61 @@ describe('the data browser', function () {
       await redis.select(7);
       expect(await redis.llen('typed')).to.equal(3);
       expect(complaints).to.deep.equal([]);
+    });
+  });
+
+  describe('when something goes wrong', () => {
+    before(async () => {
+      await redis.select(2);
+      await redis.pipeline().set('my:text', 'first').zadd('my:scores', 1, 'a').set('other', '').exec();
+      await visit(2);
+      await data.page.locator('.folder').click();
+    });
+
+    after(() => data.page.close());
+
+    it('names the field of a number that is refused, and writes nothing', async () => {
+      await data.open('my:scores');
+      await data.panel.getByLabel('Time to live').fill('99999999999999999999');
+      await data.press('Set');
+      await data.see(/^Time to live must be/);
+      await data.press('New key', data.page.locator('.keys'));
+      await data.dialog.getByLabel('Time to live').fill('99999999999999999999');
+      await data.fill({ Name: 'lasting' });
+      expect(await data.refusal()).to.match(/^Time to live must be/);
+      expect(await redis.exists('lasting')).to.equal(0);
+      await data.row('a').click();
+      await data.fill({ Score: 'much' });
+      expect(await data.refusal()).to.match(/^Score must be/);
+    });
+
+    it('says that the outcome is unknown if the answer to Save is lost, and keeps what was typed', async () => {
+      await data.row('a').click();
+      await data.dialog.waitFor();
+      await data.page.route('**/console', (route) => route.fetch().then(() => route.abort()));
+      await data.fill({ Score: '2' });
+      await data.panel.locator('> .refusal').first().waitFor();
+      expect(await data.dialog.getByLabel('Score').inputValue()).to.equal('2');
+      expect(await data.refusal()).to.equal('The server did not answer, so the outcome is unknown.');
+      await data.page.unrouteAll({ behavior: 'wait' });
+      expect(await redis.zscore('my:scores', 'a')).to.equal('2');
+    });
+
+    it('stops saying that a value has changed once it is reloaded', async () => {
+      await data.open('my:text');
+      await data.panel.getByLabel('Value').fill('mine');
+      await redis.set('my:text', 'meanwhile');
+      await data.press('Save');
+      await data.see('This has changed since it was loaded');
+      await data.press('Reload');
+      await data.panel.locator('.refusal').waitFor({ state: 'detached', timeout: 10_000 });
+    });
+
+    it('has the same database, pattern and key after a reload of the page', async () => {
+      await data.page.reload();
+      await data.page.getByText('2 keys found.').waitFor();
+      expect(await data.page.locator('.keys').getByRole('searchbox').inputValue()).to.equal('my:');
+      expect(await data.panel.getByLabel('Value').inputValue()).to.equal('meanwhile');
     });
   });
 

@@ -8,6 +8,7 @@ import { CHROMIUM, openBrowser, openPage } from '../support/browser.ts';
 import { faintTexts } from '../support/faint-texts.ts';
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../support/processes/piazza-servers.ts';
 import { hasTool } from '../support/processes/tools.ts';
+import { ChartView } from './chart-view.ts';
 
 /** A script that is longer each time, until this server has logged it. */
 async function runSlowly({ host, port }: PiazzaServer): Promise<void> {
@@ -46,9 +47,10 @@ describe('the dashboard of three machines', function () {
     await page.locator('.machine.replica').first().waitFor();
     expect(await page.locator('.machine.master').count()).to.equal(1);
     expect(await page.locator('.machine .key').allInnerTexts()).to.have.members(servers.map(addressOf));
-    expect(await page.locator('canvas').count()).to.equal(0);
-    expect(await page.locator('.y-axis').last().innerText()).to.match(/^[\d.]+\n[\d.]+\n0$/);
-    expect(await page.locator('.x-axis').last().innerText()).to.match(/^\d\d:\d\d:[03]0/);
+    expect(await page.locator('.ring-face').count()).to.equal(0);
+    const { values, times } = await new ChartView(page, 'latency in ms').labels();
+    expect(values.join()).to.match(/^0,[\d.]+,[\d.]+$/);
+    expect(times[0]).to.match(/^\d\d:\d\d:[0-5][05]$/);
   });
 
   it('counts the commands of a client of the master', async () => {

@@ -6,6 +6,7 @@ import type { Browser } from 'playwright-core';
 import { CHROMIUM, openBrowser, openPage } from '../support/browser.ts';
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../support/processes/piazza-servers.ts';
 import { hasTool } from '../support/processes/tools.ts';
+import { ChartView } from './chart-view.ts';
 import { DataPage } from './data-page.ts';
 
 const MILLION = 1_000_000;
@@ -13,6 +14,9 @@ const BATCH = 20_000;
 
 /** Of the other types, which take long to fill. `ELEMENTS=1000000` tries them with as many as the list. */
 const SOME = Number(process.env['ELEMENTS'] ?? 2 * BATCH);
+
+/** Enough for a chart to be read in several slices. */
+const SERIES_SAMPLES = Math.max(SOME, 7 * BATCH);
 
 /** What all replies to the page may have together, for each test. */
 const RECEIVED_BYTES_MAX = 20_000;
@@ -100,6 +104,25 @@ describe('large collections in the data browser', function () {
     await data.change(`m${SOME - 1}`, { Score: '-1' });
     expect(await redis.zrange('zset', 0, 0)).to.deep.equal([`m${SOME - 1}`]);
     expect(received).to.be.below(RECEIVED_BYTES_MAX);
+  });
+
+  it('are drawn with their only peak in a time series, from a few hundred buckets', async () => {
+    const sampleOf = (at: number): readonly (string | number)[] => [
+      'series',
+      at,
+      at === 123_456 ? 1_000 : 10,
+    ];
+    await redis.call('TS.CREATE', 'series');
+    for (let from = 0; from < SERIES_SAMPLES; from += BATCH)
+      await redis.call('TS.MADD', Array.from({ length: BATCH }, (_, at) => sampleOf(from + at)).flat());
+    received = 0;
+    await data.page.locator('.keys').getByRole('searchbox').fill('series');
+    await data.open('series');
+    await data.see(`${SERIES_SAMPLES.toLocaleString('en-US')} samples: the lowest and highest`);
+    const chart = new ChartView(data.page, 'samples');
+    expect((await chart.labels()).values).to.include('1K');
+    expect(await chart.heightDrawn(0, 1)).to.be.above(0.8);
+    expect(received).to.be.below(3 * RECEIVED_BYTES_MAX);
   });
 
   it('are opened by their name among more keys than the list scans', async () => {

@@ -7,7 +7,7 @@ import { useReplies } from '../io/servers.ts';
 import { shown } from '../keys.ts';
 import { type Statistic, statisticsIn } from '../server-reports.ts';
 import { grouped } from '../state-text.ts';
-import { Chart } from './charts.tsx';
+import { TrafficChart } from './charts.tsx';
 import { ReportPage, Table } from './report-page.tsx';
 
 /** The charts. The y axis of each reaches at least `least`. */
@@ -53,9 +53,9 @@ function Trends({ live }: { readonly live: LiveUpdates }) {
     <div class="charts">
       {CHARTS.map(([label, figure, least]) => {
         const value = samples.at(-1)?.[figure];
-        const series = [{ name: 'filled', valueOf: (trend: Trend) => trend[figure] }] as const;
+        const series = [{ valueOf: (trend: Trend) => trend[figure] }];
         return (
-          <Chart
+          <TrafficChart
             key={figure}
             samples={samples}
             from={from}
@@ -65,7 +65,7 @@ function Trends({ live }: { readonly live: LiveUpdates }) {
             series={series}
           >
             {label} <b>{value === undefined ? '–' : grouped(value)}</b>
-          </Chart>
+          </TrafficChart>
         );
       })}
     </div>

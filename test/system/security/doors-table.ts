@@ -154,7 +154,7 @@ const each = <Value>(names: string, value: Value): readonly (readonly [string, V
 export const ROUTES: ReadonlyMap<string, GuardName> = new Map([
   ...each<GuardName>('/healthz /readyz /safez /metrics', 'probe'),
   ...each<GuardName>(
-    '/ /status /live /recording /servers /visitor /lab /style.css /ring.js /data.js /tree.css /tree.js /reports.js /lab.css /lab.js /world.js',
+    '/ /status /live /recording /servers /visitor /lab /style.css /ring.js /charts.js /data.js /tree.css /tree.js /reports.js /lab.css /lab.js /world.js',
     'page',
   ),
   ...each<GuardName>('/commands /console', 'command'),

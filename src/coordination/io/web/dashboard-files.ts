@@ -36,6 +36,7 @@ const FILES: ReadonlyMap<string, string> = new Map([
   ...[
     'style.css',
     'ring.js',
+    'charts.js',
     'data.js',
     'tree.css',
     'tree.js',

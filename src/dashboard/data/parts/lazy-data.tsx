@@ -13,7 +13,7 @@ export function LazyData(props: DataProps) {
   });
   useLayoutEffect(() => {
     const shownIn = place.current;
-    return () => void (shownIn && browser?.hide(shownIn));
+    return () => (shownIn ? browser?.hide(shownIn) : undefined);
   }, [browser]);
   return error === undefined ? <div class="lazy" ref={place} /> : <ErrorMessage text={error} />;
 }

@@ -1,34 +1,35 @@
-/** A Bloom filter, a time series or a vector set: the fields that describe it, and for a series a chart. */
+/** A value of a module's type: the fields that describe it, below the chart of a series or the members of a vector set. */
 import type { ConsoleReply } from '../../../common/message/console.ts';
-import { markText } from '../../axes.ts';
-import { dateAndTime } from '../../io/clock.ts';
 import { runOne } from '../../io/commands.ts';
 import { useAsked } from '../../io/requests.ts';
 import { ErrorMessage } from '../../parts/widgets.tsx';
 import { isList, scalarOf, shownText } from '../../replies.ts';
-import { fieldsOf, pathOf, plotOf, type Point, pointsOf, TIME_SERIES } from '../module-types.ts';
+import { fieldsOf, SUGGESTIONS, TIME_SERIES, VECTOR_SET } from '../module-types.ts';
 import type { ValueProps } from './fields.tsx';
+import { SeriesChart } from './series-chart.tsx';
+import { VectorMembers } from './vector-members.tsx';
 
 interface ModuleProps extends ValueProps {
   /** The command that describes the value. */
   readonly info: string;
 }
 
-export function ModuleValue({ located: { database, key }, facts, info }: ModuleProps) {
-  const { value, error } = useAsked(async () => {
-    const fields = fieldsOf(await runOne([info, key], { database }));
-    const plot = facts.type === TIME_SERIES ? plotOf(key, fields) : undefined;
-    const points = plot === undefined ? [] : pointsOf(await runOne(plot.command, { database }));
-    return { fields, title: plot?.title ?? '', points };
-  }, [facts]);
-  if (value === undefined) return <ErrorMessage text={error} />;
+export function ModuleValue({ located, facts, info }: ModuleProps) {
+  const { database, key } = located;
+  const { value: fields, error } = useAsked(
+    async () => fieldsOf(await runOne([info, key], { database })),
+    [facts],
+  );
+  if (fields === undefined) return <ErrorMessage text={error} />;
+  if (facts.type === SUGGESTIONS) return <p class="soft">FT.SUGGET finds the suggestions for a prefix.</p>;
   return (
     <>
-      {value.points.length > 0 && <SeriesChart title={value.title} points={value.points} />}
+      {facts.type === TIME_SERIES && facts.size > 0 && <SeriesChart located={located} fields={fields} />}
+      {facts.type === VECTOR_SET && <VectorMembers located={located} facts={facts} />}
       <div class="rows">
         <table aria-label="Properties">
           <tbody>
-            {[...value.fields].map(([name, field]) => (
+            {[...fields].map(([name, field]) => (
               <tr key={name}>
                 <td class="soft">{name}</td>
                 <td class="key">{fieldText(field) || '–'}</td>
@@ -46,30 +47,3 @@ const fieldText = (field: ConsoleReply | undefined): string =>
   isList(field)
     ? field.map(fieldText).join(field.some(isList) ? ', ' : ' ')
     : shownText(scalarOf(field) ?? '');
-
-/** A timestamp of thirteen digits is taken for milliseconds since 1970. */
-const timeText = (at = 0): string => (at >= 1e12 && at < 1e13 ? dateAndTime(at) : `${at}`);
-
-function SeriesChart({ title, points }: { readonly title: string; readonly points: readonly Point[] }) {
-  const values = points.map(({ value }) => value);
-  const low = Math.min(...values);
-  const high = Math.max(...values);
-  return (
-    <div class="chart series">
-      <h2>{title}</h2>
-      <div class="y-axis">
-        {[high, low / 2 + high / 2, low].map((mark, at) => (
-          <span key={at}>{markText(mark)}</span>
-        ))}
-      </div>
-      <svg viewBox="0 0 100 100" preserveAspectRatio="none" role="img" aria-label="samples">
-        <path class="grid" d="M0 0H100M0 50H100M0 100H100" />
-        <path d={pathOf(points, low, high)} />
-      </svg>
-      <div class="ends soft">
-        <span>{timeText(points[0]?.at)}</span>
-        <span>{timeText(points.at(-1)?.at)}</span>
-      </div>
-    </div>
-  );
-}
