@@ -111,9 +111,7 @@ function Table({ kind: { id, columns, hasPairs }, rows, onOpen }: TableProps) {
               ))
             )}
             {hasTimes ? <td class="soft">{expiryText(row)}</td> : undefined}
-            <td>
-              <button class="soft">Open</button>
-            </td>
+            <OpenCell />
           </tr>
         ))}
       </tbody>
@@ -124,6 +122,13 @@ function Table({ kind: { id, columns, hasPairs }, rows, onOpen }: TableProps) {
 /** The Swedish locale formats dates as in ISO 8601. */
 const expiryText = ({ expiresAt = 0 }: ReadRow): string =>
   expiresAt > 0 ? new Date(expiresAt).toLocaleString('sv') : '';
+
+/** A click anywhere opens a row. This button lets the keyboard do so, too. */
+export const OpenCell = () => (
+  <td>
+    <button class="soft">Open</button>
+  </td>
+);
 
 export const Cell = ({ text, isName = false }: { readonly text: Text; readonly isName?: boolean }) => (
   <>

@@ -7,7 +7,7 @@ import { Dialog, ErrorMessage } from '../../parts/widgets.tsx';
 import { startOf, type Text } from '../../replies.ts';
 import { type Member, readMember, readMembers } from '../io/vector-set.ts';
 import { draftOf } from '../value-draft.ts';
-import { Cell } from './elements.tsx';
+import { Cell, OpenCell } from './elements.tsx';
 import { Fields, type ValueProps } from './fields.tsx';
 import { FIRST_PAGE, Pager, Search, type Shown } from './paging.tsx';
 
@@ -64,9 +64,7 @@ const Table = ({ members, onOpen }: TableProps) => (
           <td class="key">
             <Cell text={attributes ?? ''} />
           </td>
-          <td>
-            <button class="soft">Open</button>
-          </td>
+          <OpenCell />
         </tr>
       ))}
     </tbody>
