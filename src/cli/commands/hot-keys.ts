@@ -3,6 +3,7 @@ import { isUtf8 } from '../../common/io/plain-text.ts';
 import { partitionOfKey } from '../../common/slot.ts';
 import { bytesText, counted, percentText } from '../../common/text/amounts.ts';
 import { quoted } from '../../common/text/quoted.ts';
+import { isOneRedis } from '../../status/diagnosis/machines.ts';
 import type { HotKey } from '../../status/hot-keys.ts';
 import { columns } from '../../status/text/table.ts';
 import { trackHotKeys } from '../hot-key-tracking.ts';
@@ -59,7 +60,9 @@ async function show(seconds: number, context: Context): Promise<ExitStatus> {
   const { owners, slaves } = await cluster.ring({ timeoutMs: call.timeoutMs });
   const placed = (one: HotKey): PlacedKey => {
     const partition = partitionOfKey(one.key, status, database);
-    return { ...one, partition, owner: slaves[owners[partition] ?? -1]?.id };
+    const owner = slaves[owners[partition] ?? -1];
+    // The status of one Redis names machines by their addresses.
+    return { ...one, partition, owner: isOneRedis(status) ? owner?.address : owner?.id };
   };
   const byTime = rankings.byTime.slice(0, SHOWN).map(placed);
   const byBytes = rankings.byBytes.slice(0, SHOWN).map(placed);

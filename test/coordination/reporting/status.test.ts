@@ -2,8 +2,10 @@
 import { expect } from 'chai';
 
 import { slaveId } from '../../../src/common/ids.ts';
+import { close } from '../../../src/coordination/reporting/outages.ts';
 import {
   healthOf,
+  newsOf,
   ringPictureOf,
   statusOf,
   waitingOf,
@@ -49,6 +51,14 @@ describe('the health of a cluster', () => {
     bench.beating.add('a');
     bench.wait(2 * SETTINGS.failureTimeoutMs);
     expect(healthOf(bench.state)).to.equal('healing');
+  });
+
+  it('is logged with the reason why a partition takes no writes', () => {
+    const { state } = founded('abc').bench;
+    close(state, P, { isPlanned: true });
+    expect(newsOf(state, 'healing')).to.match(/take no writes for now: a planned move/);
+    close(state, P);
+    expect(newsOf(state, 'healing')).to.match(/take no writes for now: .*has failed/);
   });
 
   it('is healing while copies are being made, and healthy when they are', () => {
