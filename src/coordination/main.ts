@@ -2,11 +2,10 @@
 import { openMemoryAccount } from '../common/memory/io/process-memory.ts';
 import { loadConfig } from '../common/config/io/command-line.ts';
 import { tuneCollector } from '../common/io/garbage.ts';
-import { withLocalSecret } from '../common/io/local-secret.ts';
 import { createLog } from '../common/io/log.ts';
 import { hideSecretArguments, runProgram } from '../common/io/process.ts';
 import { handoverMsOf } from './children/io/own-slaves.ts';
-import { prepareSecret } from './children/io/slave-folders.ts';
+import { startWithSecret } from './children/io/slave-folders.ts';
 import { startCoordinationServer } from './io/coordination-server.ts';
 import { refuseListedGateway } from './io/own-address.ts';
 
@@ -23,7 +22,6 @@ runProgram({
   stopMs: handoverMsOf(config),
   start: async (ending) => {
     refuseListedGateway(config);
-    prepareSecret(config);
-    return startCoordinationServer(withLocalSecret(config), { log, ending });
+    return startWithSecret(config, (whole) => startCoordinationServer(whole, { log, ending }));
   },
 });

@@ -134,15 +134,16 @@ export class MetadataLoader {
 
   /**
    * The users in force here until there is a leader. Undefined for a new server without a password, since the cluster
-   * that it joins may require a password.
+   * that it joins may require a password. Also undefined for a mere gateway, whose metadata log nobody keeps current.
    */
   firstUsers(metadata: ClusterMetadata): Users | undefined {
     const { config, directory } = this.#options;
     const before = declaredIn(metadata);
     const { all } = settled(before, this.declarations.all, nextVersionOf(metadata)) ?? before;
     if (![...all.values()].some(({ isOn }) => isOn)) this.#options.log.warn(NOBODY);
+    if (config.secretFile === undefined) return all;
     const isNewcomer = listsOtherServers(config) && clusterIn(directory.store) === undefined;
-    return isNewcomer && config.secretFile !== undefined && isOpen(all) ? undefined : all;
+    return config.gatewayOnly === 'yes' || (isNewcomer && isOpen(all)) ? undefined : all;
   }
 
   /**

@@ -1,5 +1,5 @@
 /** A ring that presents itself as one Redis, and the options that the ring of `npm start` takes without a secret. */
-import { chownSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { chownSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -67,6 +67,21 @@ describe('a ring on one machine', function () {
     await until('written', async () => (await askOnce(at, 'AUTH app sesame', 'SET a 1')) === '+OK');
     expect(await askOnce(at, 'GET a')).to.match(/^-NOAUTH/);
     expect(await askOnce(at, 'AUTH app sesame', 'SAVE')).to.equal('+OK');
+  });
+
+  it('leaves no secret if its start fails beside a server that has none', async () => {
+    await start('coordination-server');
+    const second = run(
+      'coordination-server',
+      '--with-slaves',
+      '1',
+      '--port',
+      '0',
+      '--dir',
+      join(dir, 'server'),
+    );
+    expect((await second.ended).status).to.equal(1);
+    expect(readdirSync(dir)).to.deep.equal(['server']);
   });
 
   it('refuses a gateway that is listed among the servers', async () => {

@@ -1,5 +1,5 @@
 /** Runs the slaves of `--with-slaves` under a supervisor, and keeps the drained ones away. */
-import { existsSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 
 import { dialHost } from '../../../common/address.ts';
 import type { CoordinationConfig } from '../../../common/config/schema.ts';
@@ -21,66 +21,76 @@ export const handoverMsOf = (config: CoordinationConfig): number =>
 export class OwnSlaves {
   readonly #config: CoordinationConfig;
   readonly #log: Log;
-  /** The slaves that have not been drained. */
-  readonly #wanted = new Map<string, Child>();
+  readonly #supervise: typeof superviseSlaves;
+  /** The slaves that had not been drained when this server started, and those of them that have been since. */
+  readonly #started: Child[] = [];
+  readonly #drained = new Set<string>();
+  #isStopping = false;
   #listed: ReadonlyMap<string, { readonly stage: string }> = new Map();
   #slaves: Slaves | undefined;
 
   /** Throws with a message for the user if the slaves' folders cannot be used. */
-  constructor(config: CoordinationConfig, log: Log) {
+  constructor(config: CoordinationConfig, log: Log, supervise = superviseSlaves) {
+    this.#supervise = supervise;
     this.#config = config;
     this.#log = log;
     for (const child of childrenOf(config)) {
       const file = drainedFileOf(child);
       if (existsSync(file))
         log.info(`${child.id} was drained, and is not started; to add it again, delete ${file}`);
-      else this.#wanted.set(child.id, child);
+      else this.#started.push(child);
     }
   }
 
   get count(): number {
-    return this.#wanted.size;
+    return this.#started.length;
   }
 
   start(peerPort: number): void {
     const config = this.#config;
     const own = { host: dialHost(config.host), port: peerPort };
-    this.#slaves = superviseSlaves({
-      children: [...this.#wanted.values()],
+    this.#slaves = this.#supervise({
+      children: this.#started,
       restartAfterMs: config.restartAfterMs,
       args: childArguments(config, listsOtherServers(config) ? config.coordination : [own]),
       handoverMs: handoverMsOf(config),
       log: this.#log,
-      isWanted: (id) => this.#wanted.has(id),
+      isWanted: (id) => !this.#drained.has(id),
       onStarted: (id, pid, at) => say(`started ${id} pid=${pid} port=${at}`),
     });
   }
 
-  /** A slave that leaves the view alive was drained. One that was dead has been forgotten, and may return. */
+  /**
+   * A slave that leaves the view alive was drained. So it seems, too, if this server has missed the slave's death, but
+   * such a slave still runs, and joins again.
+   */
   follow({ slaves }: View): void {
     const before = this.#listed;
     this.#listed = slaves;
-    for (const child of this.#wanted.values())
-      if (!this.#listed.has(child.id) && (before.get(child.id)?.stage ?? 'dead') !== 'dead')
-        this.#dismiss(child);
+    // Some slaves drain whenever they stop, as with `--storage memory`.
+    if (this.#isStopping) return;
+    for (const child of this.#started) {
+      const wasAlive = (before.get(child.id)?.stage ?? 'dead') !== 'dead';
+      const isRunning = this.#slaves?.running().includes(child.id) === true;
+      if (this.#listed.has(child.id) ? isRunning : wasAlive) this.#mark(child, !this.#listed.has(child.id));
+    }
   }
 
   async stop(): Promise<void> {
+    this.#isStopping = true;
     await this.#slaves?.stop();
   }
 
-  #dismiss(child: Child): void {
+  #mark(child: Child, isDrained: boolean): void {
+    if (isDrained === this.#drained.has(child.id)) return;
     const file = drainedFileOf(child);
-    this.#wanted.delete(child.id);
+    if (isDrained) this.#drained.add(child.id);
+    else this.#drained.delete(child.id);
     try {
-      keep(
-        file,
-        `${child.id} was drained. If this file is deleted, the next start adds it to the cluster again.`,
-      );
+      if (isDrained) keep(file, `${child.id} was drained. Without this file, the next start adds it again.`);
+      else rmSync(file, { force: true });
     } catch (error) {
-      this.#log.error(
-        `cannot write ${file}, so the next start will add ${child.id} again: ${messageOf(error)}`,
-      );
+      this.#log.error(`cannot change ${file}, which keeps ${child.id} away at a start: ${messageOf(error)}`);
     }
   }
 }

@@ -7,7 +7,7 @@
  *     local-secret    see `common/io/local-secret.ts`
  */
 import { randomInt } from 'node:crypto';
-import { existsSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 
 import { PORT_MAX } from '../../../common/address.ts';
@@ -15,7 +15,7 @@ import { makesLocalSecret, slavePortsOf } from '../../../common/config/relations
 import type { CoordinationConfig } from '../../../common/config/schema.ts';
 import { listsOtherServers } from '../../../common/config/voter-settings.ts';
 import { kept } from '../../../common/io/kept-file.ts';
-import { localSecretOf, makeSecret } from '../../../common/io/local-secret.ts';
+import { localSecretOf, makeSecret, withLocalSecret } from '../../../common/io/local-secret.ts';
 import { uniqueNameOf } from '../../../common/io/slave-names.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import { makeDirectory } from '../../../storage/io/node-files.ts';
@@ -24,10 +24,23 @@ import type { Child } from './supervisor.ts';
 
 export const drainedFileOf = ({ dir }: Child): string => `${dir}.drained`;
 
-/** Makes the local secret if this server needs one. Throws with a message for the user. */
-export function prepareSecret(config: CoordinationConfig): void {
-  if (config.secretFile === undefined && makesLocalSecret(config))
-    besideDir(config, () => makeSecret(localSecretOf(config.dir)));
+/**
+ * Starts a server with the local secret, which is made first if the server needs one. A failed start leaves no new
+ * secret, since the servers that run without it could no longer be joined by one that restarts.
+ */
+export async function startWithSecret<Server>(
+  config: CoordinationConfig,
+  start: (config: CoordinationConfig) => Promise<Server>,
+): Promise<Server> {
+  const file = localSecretOf(config.dir);
+  const isNew = config.secretFile === undefined && makesLocalSecret(config) && !existsSync(file);
+  if (isNew) besideDir(config, () => makeSecret(file));
+  try {
+    return await start(withLocalSecret(config));
+  } catch (error) {
+    if (isNew) rmSync(file, { force: true });
+    throw error;
+  }
 }
 
 /** The slaves of these options, also the drained ones. Throws with a message for the user. */

@@ -52,6 +52,7 @@ export class Publisher {
     try {
       signal.throwIfAborted();
       await this.publish(targets, async (file) => {
+        signal.throwIfAborted();
         await write(file);
         signal.throwIfAborted();
       });
