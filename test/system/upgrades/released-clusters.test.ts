@@ -13,6 +13,11 @@
  * A fixture's `replies.json` has commands that read all content, change it and read it again, with the replies of a
  * server of 0.5.0 that was never stopped.
  *
+ * Version 0.6.0 has restored that backup, was stopped and started, has restored the keys `logged:…` again, and was killed:
+ *
+ *     format-21-0.6.0-server           one Redis on one machine
+ *     format-21-0.6.0-ring             the ring of `npm start`; `archive-2-0.6.0` is its archive
+ *
  * Two clusters were created by version 0.4.0 (commit 8b58d00c), which wrote the keys `stored:…`. Version 0.5.0 then
  * wrote `logged:…`, and was killed before the upgrade was finished. Their `replies.json` reads all content, and then
  * uses what the unfinished upgrade refused.
@@ -37,7 +42,7 @@ import { releasedScene } from './released-scene.ts';
 
 const RING = ['--partitions', '256'];
 
-describe('what version 0.5.0 has stored', function () {
+describe('what released versions have stored', function () {
   this.timeout(90_000);
   const { dir, programs, clients } = releasedScene();
 
@@ -132,6 +137,23 @@ describe('what version 0.5.0 has stored', function () {
     await unpack('archive-1-0.5.0');
     await archiveOutput('dump', join(dir, 'backup.rdb'), '--from', join(dir, 'plain'));
     await expectWhole(await restoredInto(RING));
+  });
+
+  it('is whole: one server of 0.6.0', async () => {
+    await unpack('format-21-0.6.0-server');
+    await expectWhole(await openServer([]));
+  });
+
+  it('is whole: the ring of npm start of 0.6.0', async () => {
+    await unpack('format-21-0.6.0-ring');
+    const args = ['--with-slaves', '3', '--dir', join(dir, 'coordination'), '--port', '0'];
+    await expectWhole(await whenHealthy(await start('coordination-server', args)));
+  });
+
+  it('is whole after a restore from the archive of 0.6.0', async () => {
+    await unpack('archive-2-0.6.0');
+    await archiveOutput('dump', join(dir, 'backup.rdb'), '--from', join(dir, 'plain'));
+    await expectWhole(await restoredInto([]));
   });
 });
 

@@ -21,7 +21,7 @@
  *     format-17   commit 92827841: `format-16-0.4.0` with a `redis.conf`, saved users, and a later change that is not saved
  *     format-18   commit f0e5e49f: a ring with slot rules, and with locks, decisions and a bar of transactions
  *     format-19   commit cf64753f: one `piazza-server` with Bloom filters, time series with rules, and vector sets
- *     format-21   commit 9f92f078: `format-18` with a ledger, an answer, and the seals of decided and undecided rounds
+ *     format-21   commit 352e656e: `format-18` with a ledger, an answer, and the seals of decided and undecided rounds
  *
  * Commit dcd115b2 has format 8, too:
  *
@@ -72,7 +72,7 @@ const FIXTURES = 'test/fixtures';
 const MOVING = 'format-8-moving.tar.gz';
 
 const DIRECTORIES = readdirSync(FIXTURES).filter(
-  (name) => name.startsWith('format-') && name !== MOVING && !/-0\.5\.0-|^format-20\./.test(name),
+  (name) => name.startsWith('format-') && name !== MOVING && !/-0\.[56]\.0-|^format-20\./.test(name),
 );
 
 const numbered = Array.from({ length: 60 }, (_, index) => index + 1);
