@@ -64,7 +64,7 @@ const crossSlot = (count: number): Finding => ({
   level: 'warning',
   check: 'crossslot',
   text: `${counted(count, 'command was', 'commands were')} refused with CROSSSLOT`,
-  advice: `connect to a gateway, or give keys that are used together the same {tag}. ${RESET}`,
+  advice: `give keys that are used together the same {tag}. A gateway needs that for fewer commands than a slave. ${RESET}`,
 });
 
 const unknownCommands = (unknown: readonly NamedCount[]): Finding => ({

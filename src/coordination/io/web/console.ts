@@ -106,7 +106,13 @@ export async function run(
       { mayWrite: mayWrite(), pipelineMs },
     );
   if (error !== undefined) return { status: error === READ_ONLY ? 403 : 400, error };
-  const replies = await exchange(request, { at, secret, commands, database });
+  const replies = await exchange(request, {
+    at,
+    secret,
+    commands,
+    database,
+    isDashboard: pipelineMs === undefined,
+  });
   return typeof replies === 'string' ? { status: 502, error: errorAfter(replies, server) } : replies;
 }
 

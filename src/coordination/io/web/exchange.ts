@@ -26,6 +26,8 @@ export interface Exchange {
   readonly secret: ClusterSecret | undefined;
   readonly commands: readonly (readonly Buffer[])[];
   readonly database?: number | undefined;
+  /** Whether the dashboard sends the commands. Their errors then raise no finding, since no application got them. */
+  readonly isDashboard: boolean;
 }
 
 /**
@@ -34,10 +36,15 @@ export interface Exchange {
  */
 export function exchange(
   request: IncomingMessage,
-  { at, secret, commands, database = 0 }: Exchange,
+  { at, secret, commands, database = 0, isDashboard }: Exchange,
 ): Promise<readonly Buffer[] | string> {
   // Pass on the HTTP client's address, so that the event log shows who sent an admin command.
-  const greeting = ['PIAZZA', 'VISITOR', request.socket.remoteAddress ?? ''];
+  const greeting = [
+    'PIAZZA',
+    'VISITOR',
+    request.socket.remoteAddress ?? '',
+    ...(isDashboard ? ['DASHBOARD'] : []),
+  ];
   const opening = database === 0 ? [greeting] : [greeting, ['SELECT', `${database}`]];
   const options = { ...at, keepAliveMs: 0, tls: secret?.dialling, login: loginBytesOf(request) };
   return new Promise((resolve) => {

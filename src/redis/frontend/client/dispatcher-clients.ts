@@ -14,12 +14,13 @@ import { abortedBy } from '../transactions/exec-errors.ts';
 import type { Queued } from '../transactions/transaction.ts';
 
 /**
- * `PIAZZA VISITOR address`: marks the connection as acting for a dashboard visitor. Any client may drop its privileges
- * this way, but the browser's address is trusted only if it comes from a server.
+ * `PIAZZA VISITOR address [DASHBOARD]`: marks the connection as acting for an HTTP client. Any client may drop its
+ * privileges this way, but the browser's address is trusted only if it comes from a server.
  */
-export function visit(client: Client, address: string): void {
+export function visit(client: Client, address: string, isDashboard: boolean): void {
   if (isFromServer(client) && /^[\w.:%-]{1,64}$/.test(address)) client.connection.name = `browser:${address}`;
   client.isVisitor = true;
+  client.connection.isDashboard = isDashboard;
   client.connection.reply(OK);
 }
 

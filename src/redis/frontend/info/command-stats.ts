@@ -192,7 +192,7 @@ export class CommandStats {
     return error;
   }
 
-  /** Like `note`, for a command of another server. That server counts an error itself, if it passes it on. */
+  /** Like `note`, for a command of the dashboard or of another server. A server counts the errors that it passes on. */
   noteOfServer(said: readonly Buffer[], tookMs: number, reply: Reply, raw: Buffer | undefined): void {
     const error = this.#countCall(commandIn(said), tookMs, reply, raw);
     if (error !== undefined) countCode(this.#internal, codeOf(error));

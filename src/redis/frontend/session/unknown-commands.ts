@@ -37,7 +37,8 @@ export class UnknownCommands<C extends Client> {
     help: (client, args) => client.connection.reply(this.#help(client, args)),
     in: (client, args) => this.#runElsewhere(client, args),
     mesh: (client, args) => this.#greet(client, args),
-    visitor: (client, [, , address]) => visit(client, textOf(address)),
+    visitor: (client, [, , address, option]) =>
+      visit(client, textOf(address), option !== undefined && isKeyword(option, 'dashboard')),
   };
 
   constructor(deps: UnknownCommandsDeps<C>) {

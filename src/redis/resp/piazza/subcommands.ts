@@ -141,8 +141,8 @@ const rows = {
     wrapsFrom: 3,
   },
   visitor: {
-    syntax: 'address',
-    summary: 'Marks the connection as acting for a browser at this address, without server privileges',
+    syntax: 'address [DASHBOARD]',
+    summary: 'Acts for a browser, without server privileges. With DASHBOARD, doctor ignores its errors',
     at: ['session'],
   },
   // HELP is open to all users, and so has no categories.

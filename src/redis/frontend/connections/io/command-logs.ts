@@ -18,6 +18,7 @@ type Logged = Holder &
     readonly database: number;
     readonly user: User | undefined;
     readonly stats: CommandStats | undefined;
+    readonly isDashboard: boolean;
   };
 
 /**
@@ -58,8 +59,9 @@ export class CommandLogs<Client extends Logged> {
     const args = this.#argsOf(command, tookMs, errorIn(reply, raw) !== undefined);
     // Unknown commands are not counted before login, or anybody could fill the statistics with made-up names.
     if (user === undefined && stats?.knows(args) === false) return;
-    // The errors and the hot keys of a forwarded command count at the server of its client.
-    if (isServer(client)) {
+    // The errors and the hot keys of a forwarded command count at the server of its client. Those of the dashboard's
+    // own commands count nowhere, since they say nothing about an application.
+    if (isServer(client) || client.isDashboard) {
       stats?.noteOfServer(args, tookMs, replyIn(client.protocol, reply), raw);
       return this.#noteIfSlow(args, tookMs);
     }
