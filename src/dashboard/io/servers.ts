@@ -20,25 +20,30 @@ export interface ServerReplies {
 
 type Outcome = ServerReplies['replies'][number] | string;
 
-export function useReplies(command: Command): ServerReplies {
+const AGAIN_MS = 1_000;
+
+/** Each server is asked again and again for as long as `isInterim` holds for its reply. */
+export function useReplies(command: Command, isInterim?: (reply: ConsoleReply) => boolean): ServerReplies {
   const [loads, reload] = useRefresh();
   const { value: servers, error } = useAsked(findServers, [loads]);
-  const [outcomes, set] = useState<readonly Outcome[]>([]);
+  const [byServer, set] = useState<ReadonlyMap<ConsoleServer, Outcome>>(new Map());
   const chosen = servers ?? [];
   useEffect(() => {
     let isWanted = true;
-    set([]);
-    for (const server of chosen)
-      void runOne(command, { server: server.address })
-        .then(
-          (reply): Outcome => ({ server, reply }),
-          (thrown: unknown) => `${serverText(server)}: ${messageOf(thrown)}`,
-        )
-        .then((outcome) => isWanted && set((before) => [...before, outcome]));
+    set(new Map());
+    const ask = async (server: ConsoleServer): Promise<void> => {
+      const outcome = await outcomeAt(server, command);
+      if (!isWanted) return;
+      set((before) => new Map(before).set(server, outcome));
+      if (typeof outcome !== 'string' && isInterim?.(outcome.reply) === true)
+        setTimeout(() => isWanted && void ask(server), AGAIN_MS);
+    };
+    for (const server of chosen) void ask(server);
     return () => {
       isWanted = false;
     };
   }, [servers]);
+  const outcomes = [...byServer.values()];
   const replies = outcomes.filter((outcome) => typeof outcome !== 'string');
   const failures = [
     ...outcomes.filter((outcome) => typeof outcome === 'string'),
@@ -48,3 +53,9 @@ export function useReplies(command: Command): ServerReplies {
     error === undefined && (servers === undefined || (chosen.length > 0 && outcomes.length === 0));
   return { replies, failures, asked: isWaiting ? undefined : chosen.length, reload };
 }
+
+const outcomeAt = (server: ConsoleServer, command: Command): Promise<Outcome> =>
+  runOne(command, { server: server.address }).then(
+    (reply) => ({ server, reply }),
+    (thrown: unknown) => `${serverText(server)}: ${messageOf(thrown)}`,
+  );

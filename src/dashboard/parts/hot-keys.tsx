@@ -46,7 +46,7 @@ const msText = (micros: number): string =>
   `${micros < 1e5 ? (micros / 1e3).toFixed(2) : grouped(Math.round(micros / 1e3))} ms`;
 
 export function HotKeys({ scene, isOneList }: HotKeysProps) {
-  const replies = useReplies(['HOTKEYS', 'GET']);
+  const replies = useReplies(['HOTKEYS', 'GET'], (reply) => hotKeysIn([reply]).active > 0);
   const { start, isRunning, error } = useAction();
   const summary = hotKeysIn(replies.replies.slice(0, isOneList ? 1 : Infinity).map(({ reply }) => reply));
   const [label, command] = summary.active > 0 ? ['Stop', ['HOTKEYS', 'STOP']] : ['Track for a minute', START];
@@ -81,6 +81,7 @@ function Ranking({ name, keys, textOf, scene }: RankingProps) {
   if (keys.length === 0) return undefined;
   return (
     <Table
+      class="ranking"
       label={`Keys by ${name.toLowerCase()}`}
       headings={['Key', name, 'Share', ...(isRing ? ['Partition', 'Owner'] : [])]}
     >

@@ -11,5 +11,9 @@ export function LazyReport(props: ReportProps) {
   useEffect(() => {
     if (place.current) reports?.show(place.current, props);
   });
+  useEffect(() => {
+    const element = place.current;
+    return element ? () => reports?.hide(element) : undefined;
+  }, [reports]);
   return error === undefined ? <div class="lazy" ref={place} /> : <ErrorMessage text={error} />;
 }

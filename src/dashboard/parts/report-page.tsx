@@ -39,13 +39,14 @@ function progressText(found: string, { replies, asked }: ServerReplies): string 
 
 interface TableProps {
   readonly label: string;
+  readonly class?: string;
   readonly headings: readonly string[];
   readonly children: Children;
 }
 
-export const Table = ({ label, headings, children }: TableProps) => (
+export const Table = ({ label, class: name, headings, children }: TableProps) => (
   <div class="card rows">
-    <table aria-label={label}>
+    <table class={name} aria-label={label}>
       <Headings names={headings} />
       <tbody>{children}</tbody>
     </table>

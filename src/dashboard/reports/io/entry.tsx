@@ -1,6 +1,6 @@
 /**
  * The entry point of the separately loaded bundle with the Clients, Search, Slow log and Hot keys pages. The bundle has
- * its own copy of Preact, and its pages need no unmounting. It also finds the partitions of keys.
+ * its own copy of Preact. It also finds the partitions of keys.
  */
 import { render } from 'preact';
 
@@ -27,3 +27,6 @@ function Report({ page, scene, status, isOneList }: ReportProps) {
 }
 
 export const show = (place: Element, props: ReportProps): void => render(<Report {...props} />, place);
+
+/** Unmounts a page, which ends its polling. */
+export const hide = (place: Element): void => render(undefined, place);
