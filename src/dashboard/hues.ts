@@ -4,7 +4,7 @@
  * With up to six slaves, each has its own hue, and the hues can be told apart with every kind of colour blindness. With
  * more slaves, neighbours on the ring alternate between two greys, and only the highlighted slave has a hue.
  */
-import type { Scene } from './scene.ts';
+import { HUES, type Scene } from './scene.ts';
 
 export interface Theme {
   readonly hues: readonly string[];
@@ -17,11 +17,11 @@ export interface Theme {
   readonly warn: string;
 }
 
-export const hasHues = ({ slaves }: Scene, { hues }: Theme): boolean => slaves.length <= hues.length;
+export const hasHues = ({ slaves }: Scene): boolean => slaves.length <= HUES;
 
 export function hueOf(scene: Scene, theme: Theme, slave: string | undefined): string {
   const place = scene.slaves.findIndex(({ id }) => id === slave);
   if (place === -1) return theme.faint;
-  const colours = hasHues(scene, theme) ? theme.hues : theme.greys;
-  return colours[place % colours.length] ?? theme.ink;
+  const { hues, greys, ink } = theme;
+  return (hasHues(scene) ? hues[scene.hueHolders.indexOf(slave ?? '')] : greys[place % greys.length]) ?? ink;
 }

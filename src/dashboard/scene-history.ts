@@ -51,7 +51,7 @@ export class SceneHistory {
   take(update: PictureUpdate): void {
     this.#heardAt = update.at;
     if (update.kind === 'picture') {
-      this.#latest = sceneOf(update);
+      this.#latest = sceneOf(update, this.#latest);
       this.#begin(this.#latest);
       this.#note(update.events);
     } else if (this.#latest !== undefined) this.#change(update, this.#latest);

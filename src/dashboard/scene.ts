@@ -17,6 +17,8 @@ export interface Scene {
   /** The slaves in natural order of their names, so s2 comes before s10. */
   readonly slaves: readonly PictureSlave[];
   readonly rows: readonly Row[];
+  /** The slave that has, or last had, each hue. A slave keeps its hue while others come and go. */
+  readonly hueHolders: readonly string[];
 }
 
 const names = new Intl.Collator('en', { numeric: true });
@@ -24,21 +26,36 @@ const names = new Intl.Collator('en', { numeric: true });
 const inOrder = (slaves: Iterable<PictureSlave>): readonly PictureSlave[] =>
   [...slaves].sort((a, b) => names.compare(a.id, b.id));
 
-export const sceneOf = ({ at, settings, head, slaves, rows }: ClusterSnapshot): Scene => ({
-  at,
-  settings,
-  head,
-  slaves: inOrder(slaves),
-  rows: rows.map(rowOf),
-});
+/** As many hues as can be told apart with every kind of colour blindness. */
+export const HUES = 6;
+
+/** A new slave gets a hue that no slave has had, or else the hue of a slave that has left. */
+function hueHoldersOf(
+  slaves: readonly PictureSlave[],
+  before: Scene['hueHolders'] = [],
+): Scene['hueHolders'] {
+  const ids = slaves.map(({ id }) => id);
+  const waiting = ids.filter((id) => !before.includes(id));
+  const kept = [...before, ...waiting.splice(0, HUES - before.length)];
+  return kept.map((id) => (ids.includes(id) ? id : (waiting.shift() ?? id)));
+}
+
+/** The slaves keep the hues that they have in the scene `before`. */
+export function sceneOf({ at, settings, head, slaves, rows }: ClusterSnapshot, before?: Scene): Scene {
+  const sorted = inOrder(slaves);
+  const hueHolders = hueHoldersOf(sorted, before?.hueHolders);
+  return { at, settings, head, slaves: sorted, rows: rows.map(rowOf), hueHolders };
+}
 
 export function changed(scene: Scene, change: PictureChange): Scene {
   const { at, head = scene.head, slaves, gone, rows } = change;
+  const after = slaves === undefined && gone === undefined ? scene.slaves : withSlaves(scene.slaves, change);
   return {
     at,
     head,
     settings: scene.settings,
-    slaves: slaves === undefined && gone === undefined ? scene.slaves : withSlaves(scene.slaves, change),
+    slaves: after,
+    hueHolders: after === scene.slaves ? scene.hueHolders : hueHoldersOf(after, scene.hueHolders),
     rows: rows === undefined ? scene.rows : withRows(scene.rows, rows),
   };
 }
@@ -111,4 +128,18 @@ export function heldOf({ rows }: Scene): ReadonlyMap<string, Held> {
       held.set(slave, place === 0 ? { own: own + 1, copies } : { own, copies: copies + 1 });
     });
   return held;
+}
+
+/**
+ * The number of keys. The slaves count them later than partitions change owners, so the number is undefined until
+ * the counts cover each partition once.
+ */
+export function keysIn(scene: Scene): number | undefined {
+  const held = heldOf(scene);
+  const owners = scene.slaves.filter(
+    ({ id, countedPartitions }) => countedPartitions === (held.get(id)?.own ?? 0),
+  );
+  const sumOf = (field: 'ownKeys' | 'countedPartitions'): number =>
+    owners.reduce((sum, slave) => sum + (slave[field] ?? 0), 0);
+  return sumOf('countedPartitions') === scene.rows.length ? sumOf('ownKeys') : undefined;
 }

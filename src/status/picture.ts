@@ -59,6 +59,8 @@ export interface PictureSlave {
   /** The numbers of keys that the slave holds as an owner, and as a follower. */
   readonly ownKeys: number;
   readonly previousKeys: number;
+  /** How many partitions the slave owned when it counted its keys. Absent until it has counted them. */
+  readonly countedPartitions?: number;
   readonly isLowOnSpace?: true;
   /** When a slave that has returned becomes the owner of its partitions again. */
   readonly backAt?: number;

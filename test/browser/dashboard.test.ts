@@ -6,7 +6,21 @@ import type { Browser, Page } from 'playwright-core';
 import { CHROMIUM, clickAgain, openBrowser, openPage, type WatchedPage } from '../support/browser.ts';
 import { faintTexts } from '../support/faint-texts.ts';
 import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
+import { pause } from '../support/processes/program.ts';
 import { hasTool } from '../support/processes/tools.ts';
+
+const KEYS = 300;
+
+/** Runs in the page: notes each text of the ring's middle in `globalThis.middles`, with a mark if a slave is dead. */
+function watchMiddle(): void {
+  const middles = new Set<string>();
+  Object.assign(globalThis, { middles });
+  new MutationObserver(() => {
+    const texts = [...document.querySelectorAll('.middle > *')].map(({ textContent }) => textContent);
+    const isOwnerDead = /owner [1-9]/.test(document.querySelector('.slaves .dead')?.textContent ?? '');
+    middles.add([...texts, isOwnerDead ? 'an owner is dead' : ''].join('|'));
+  }).observe(document.body, { subtree: true, childList: true, characterData: true });
+}
 
 describe('the dashboard', function () {
   this.timeout(60_000);
@@ -17,12 +31,31 @@ describe('the dashboard', function () {
   let page: Page;
   /** The time of day just before the kill. */
   let aliveAt = 0;
+  /** The colour of s3 before s2 is drained. */
+  let hueOfS3 = '';
 
   const address = (): string => `http://${HOST}:${cluster.ports.httpPort}/`;
   const stateOf = (slave: string): Promise<string> =>
     page.locator('.slaves li', { hasText: slave }).locator('em').innerText();
+  const hueOf = (slave: string): Promise<string> =>
+    page
+      .locator('.slaves li', { hasText: slave })
+      .locator('.dot')
+      .evaluate((dot) => dot.style.background);
   const reach = (state: string): Promise<void> =>
     page.locator('.middle strong', { hasText: state }).waitFor();
+  const falseMiddles = async (): Promise<readonly string[]> =>
+    (await page.evaluate<string[]>('[...middles]')).filter(
+      (text) =>
+        /^healthy.*an owner is dead/.test(text) || new RegExp(`\\|(?!${KEYS} )[\\d,]+ keys`).test(text),
+    );
+  const go = (name: string): Promise<void> => page.getByRole('link', { name, exact: true }).click();
+  const enter = async (line: string, reply: string): Promise<void> => {
+    await page.getByRole('textbox', { name: 'Command' }).fill(line);
+    await page.keyboard.press('Enter');
+    const answer = page.locator('.terminal li', { hasText: line }).locator('pre[aria-busy=false]');
+    expect(await answer.innerText()).to.include(reply);
+  };
 
   before(async function () {
     if (!hasTool(CHROMIUM)) this.skip();
@@ -31,6 +64,8 @@ describe('the dashboard', function () {
     // It connects again when the server is back.
     gateway.on('error', () => undefined);
     await gateway.set('user:42', 'Ada');
+    await Promise.all(Array.from({ length: KEYS - 2 }, (_, id) => gateway.set(`n:${id}`, id)));
+    await gateway.set('{draft}', 0);
     watched = await openPage(browser, address());
     ({ page } = watched);
   });
@@ -56,7 +91,21 @@ describe('the dashboard', function () {
     await page.locator('.legend', { hasText: `${owner.id} owns it` }).waitFor();
   });
 
+  it('says when a key no longer exists, and nothing once the field is empty', async () => {
+    const field = page.getByRole('searchbox', { name: 'Where is this key?' });
+    await field.fill('{draft}');
+    await page.getByText('{draft} is in partition').waitFor();
+    await gateway.rename('{draft}', '{draft}:sent');
+    await page.getByText('{draft} does not exist in database 0. It would be in partition').waitFor();
+    await field.clear();
+    await page.getByText('Outer ring: owner').waitFor();
+  });
+
   it('shows a death, why it was one, and how long it took to heal', async () => {
+    await page.getByText(`${KEYS} keys`).waitFor();
+    await page.evaluate(watchMiddle);
+    // The polled status comes late, as it does on a busy machine.
+    await page.route('**/status', (route) => pause(500).then(() => route.continue()));
     aliveAt = Date.now();
     await cluster.kill('s3');
     const killedAt = performance.now();
@@ -69,6 +118,24 @@ describe('the dashboard', function () {
     expect(await card.locator('li').allInnerTexts())
       .to.have.length(2)
       .and.satisfy((steps: readonly string[]) => steps.every((step) => /^\d+\.\d s/.test(step)));
+  });
+
+  it('has called no cluster with a dead owner healthy, and has shown no false count of keys', async () => {
+    await page.getByText(`${KEYS} keys`).waitFor();
+    await page.unrouteAll({ behavior: 'wait' });
+    expect(await falseMiddles()).to.deep.equal([]);
+  });
+
+  it('replays at the chosen speed', async () => {
+    const speed = page.getByRole('combobox', { name: 'Playback speed' });
+    await speed.selectOption('0.1');
+    await page.getByRole('button', { name: 'Replay' }).click();
+    await page.getByText('slow motion').waitFor();
+    expect(await stateOf('s3'), 'slow even before the death').not.to.equal('dead');
+    // Only a replay that is faster than real time ever reaches the present.
+    await speed.selectOption('16');
+    await page.getByRole('button', { name: '● Live' }).waitFor();
+    await speed.selectOption('Auto speed');
   });
 
   it('goes back in time, and returns', async () => {
@@ -113,6 +180,10 @@ describe('the dashboard', function () {
         [state, ...slaves.map((slave) => slave.state)].join() === 'healthy,alive,alive,alive',
     );
     await page.locator('.slaves li.alive', { hasText: 's3' }).waitFor();
+    await go('Command line');
+    await page.getByLabel('Server', { exact: true }).selectOption(`${HOST}:${cluster.location('s2').port}`);
+    await go('Overview');
+    hueOfS3 = await hueOf('s3');
     await page.getByRole('button', { name: /^s2 / }).first().click();
     const dialog = page.getByRole('dialog', { name: 'Drain s2?' });
     await page.getByRole('button', { name: 'Drain…' }).click();
@@ -124,6 +195,30 @@ describe('the dashboard', function () {
     await page.getByRole('button', { name: 'Drain…' }).click();
     await dialog.getByRole('button', { name: 'Drain', exact: true }).click();
     await page.locator('.slaves li', { hasText: 's2' }).waitFor({ state: 'detached' });
+  });
+
+  it('has shown no false count during the drain, and leaves the other slaves their colours', async () => {
+    await page.getByText(`${KEYS} keys`).waitFor();
+    expect(await falseMiddles()).to.deep.equal([]);
+    expect(await hueOf('s3')).to.equal(hueOfS3);
+  });
+
+  it('sends commands to the gateway once the chosen slave is drained, and says so', async () => {
+    await go('Command line');
+    await page.getByText(`is gone, so commands go to ${HOST}:${cluster.ports.port}.`).waitFor();
+    await enter('get user:42', '"Ada"');
+  });
+
+  it('blames no application for what is typed in the command line', async () => {
+    await enter('gte hello', 'unknown command');
+    for (const key of ['a', 'b']) await gateway.call('TS.CREATE', key);
+    await enter('ts.createrule a b aggregation avg 10', 'CROSSSLOT');
+    // An application's mistake comes last, so its finding would come with the others.
+    const headers = { 'content-type': 'application/json' };
+    await fetch(`${address()}commands`, { method: 'POST', headers, body: '[["STE"]]' });
+    await go('Machines');
+    const findings = await page.getByLabel('Findings').filter({ hasText: 'ste (1)' }).innerText();
+    expect(findings).not.to.match(/gte|CROSSSLOT/);
   });
 
   it('takes no orders from other web pages', async () => {
@@ -188,6 +283,22 @@ describe('the dashboard', function () {
     expect(cells).to.deep.equal([key, '42 B', '100.0%', `${partition}`, owner]);
   });
 
+  it('has all columns of the hot keys on the screen of a phone', async () => {
+    const phone = await openPage(browser, `${address()}#hotkeys`, { viewport: { width: 390, height: 844 } });
+    const owner = await phone.page.getByLabel('Keys by traffic').locator('td').last().boundingBox();
+    expect(owner && owner.x + owner.width).to.be.below(390);
+    await phone.page.close();
+  });
+
+  it('ranks the hot keys while they are tracked, and notices the end', async () => {
+    await gateway.call('HOTKEYS', ...'START METRICS 1 CPU DURATION 4'.split(' '));
+    await page.getByRole('button', { name: 'Reload' }).click();
+    await page.getByText('tracking for').waitFor();
+    await gateway.get('user:42');
+    await page.getByLabel('Keys by time').getByText('user:42').waitFor();
+    await page.getByRole('button', { name: 'Track for a minute' }).waitFor();
+  });
+
   it('keeps its picture when the coordination server is gone, and goes on when it is back', async () => {
     await page.getByRole('link', { name: 'Overview' }).click();
     const complaints = [...watched.complaints];
@@ -198,5 +309,19 @@ describe('the dashboard', function () {
     await cluster.startCoordination();
     await page.getByText('The server of this page does not answer').waitFor({ state: 'detached' });
     expect(complaints).to.deep.equal([]);
+  });
+
+  it('brings the details of a slave into sight, below two incidents', async () => {
+    await reach('healthy');
+    await cluster.kill('s3');
+    await page.locator('article').nth(1).waitFor();
+    await reach('degraded');
+    await page.locator('.name', { hasText: 's3' }).click();
+    await page.waitForFunction(() => {
+      const [details, list] = ['.details', 'aside'].map((one) =>
+        document.querySelector(one)?.getBoundingClientRect(),
+      );
+      return details && list && details.top >= list.top && details.bottom <= list.bottom;
+    });
   });
 });

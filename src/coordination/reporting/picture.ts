@@ -76,6 +76,7 @@ function slaveOf(state: State, record: SlaveRecord, at: number): PictureSlave {
     ...(zone === undefined ? {} : { zone }),
     ownKeys: report?.ownKeys ?? 0,
     previousKeys: report?.previousKeys ?? 0,
+    ...(report && { countedPartitions: report.ownPartitions }),
     ...(report?.isLowOnSpace === true ? { isLowOnSpace: true } : {}),
     // Rounded to whole seconds, so that the time does not differ at every poll.
     ...(backIn > 0 ? { backAt: 1_000 * Math.round((at + backIn) / 1_000) } : {}),

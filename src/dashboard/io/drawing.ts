@@ -39,10 +39,10 @@ export const innerRadius = ({ outer, thick, copy, gap }: Bands, depth: number): 
   outer - thick - (copy + gap) * depth;
 
 /** The opacity of a slave's colour, which is dimmed while another slave is chosen. */
-export const shadeOf = ({ chosen, scene, theme }: Drawing, slave: string | undefined): number =>
-  chosen === undefined || chosen === slave ? 1 : hasHues(scene, theme) ? 0.16 : 0.35;
+export const shadeOf = ({ chosen, scene }: Drawing, slave: string | undefined): number =>
+  chosen === undefined || chosen === slave ? 1 : hasHues(scene) ? 0.16 : 0.35;
 
 export const tintOf = ({ chosen, scene, theme }: Drawing, slave: string | undefined): string =>
-  slave !== undefined && chosen === slave && !hasHues(scene, theme)
+  slave !== undefined && chosen === slave && !hasHues(scene)
     ? (theme.hues[0] ?? theme.ink)
     : hueOf(scene, theme, slave);

@@ -170,7 +170,7 @@ function paintReplica(
   { drawing, arc, isFine, pulse }: PainterDeps & { arc: Arc },
 ): void {
   const { theme, scene } = drawing;
-  const isHollow = isFine && hasHues(scene, theme);
+  const isHollow = isFine && hasHues(scene);
   const tint = isHollow ? tintOf(drawing, slave) : theme.warn;
   if (state === 'there') return pen.fill(arc, tintOf(drawing, slave), shadeOf(drawing, slave));
   pen.fill(arc, isHollow ? theme.hole : theme.warn);

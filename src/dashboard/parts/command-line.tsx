@@ -44,10 +44,12 @@ interface CommandLineProps {
 export function CommandLine({ scene, isShown, database, onSelect, children }: CommandLineProps) {
   const { value: servers = [], error } = useAsked(
     async () => (isShown ? findServers() : undefined),
-    [isShown, scene.head.epoch],
+    [isShown, scene.head.epoch, scene.slaves.length],
   );
   const [chosen, choose] = useState<string>();
-  const server = chosen ?? usualOf(servers, scene)?.address;
+  const isGone =
+    chosen !== undefined && servers.length > 0 && servers.every(({ address }) => address !== chosen);
+  const server = (isGone ? undefined : chosen) ?? usualOf(servers, scene)?.address;
   const [lines, setLines] = useState<readonly Line[]>([]);
   const queue = useRef({ last: Promise.resolve(), count: 0 }).current;
   const prompt = `${server ?? ''}${database === 0 ? '' : `[${database}]`}>`;
@@ -84,7 +86,7 @@ export function CommandLine({ scene, isShown, database, onSelect, children }: Co
         {children}
         <button onClick={() => setLines([])}>Clear</button>
       </header>
-      <ErrorMessage text={error} />
+      <ErrorMessage text={isGone ? `${chosen} is gone, so commands go to ${server}.` : error} />
       <Terminal lines={lines} prompt={prompt} onEnter={enter} />
     </main>
   );

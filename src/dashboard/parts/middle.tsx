@@ -3,7 +3,7 @@
  * progress of recovery.
  */
 import type { Headline } from '../../status/diagnosis/headline.ts';
-import { countsOf, type Scene } from '../scene.ts';
+import { countsOf, keysIn, type Scene } from '../scene.ts';
 import {
   amount,
   replicasText,
@@ -25,12 +25,12 @@ interface MiddleProps {
   readonly headline?: Headline | undefined;
 }
 
-export function Middle({ scene, leftMs, headline }: MiddleProps) {
-  const { settings, slaves } = scene;
+export function Middle({ scene, leftMs, headline: diagnosed }: MiddleProps) {
+  const { settings } = scene;
   const counts = countsOf(scene);
-  const state = headline?.condition ?? stateWord(scene, counts);
-  const keys = slaves.reduce((sum, { ownKeys }) => sum + ownKeys, 0);
-  const isCounted = keys > 0 && state !== 'unavailable' && state !== 'unknown';
+  const seen = stateWord(scene, counts);
+  const headline = isOutdated(diagnosed, seen) ? undefined : diagnosed;
+  const state = headline?.condition ?? seen;
   return (
     <div class={`middle ${state} ${headline?.tone ?? ''}`}>
       <strong>{state}</strong>
@@ -46,13 +46,21 @@ export function Middle({ scene, leftMs, headline }: MiddleProps) {
           <p class="number">{paceText(scene, leftMs)}</p>
         </>
       ) : (
-        <p class="number">
-          {[
-            ...(isCounted ? [amount(keys, 'key', 'keys')] : []),
-            ...(state === 'healthy' ? [replicasText(settings)] : []),
-          ].join(' · ')}
-        </p>
+        <p class="number">{figuresOf(scene, state).join(' · ')}</p>
       )}
     </div>
   );
+}
+
+/** The diagnosis is polled, so it may still say "healthy" when the scene already shows a failure. */
+const isOutdated = (headline: Headline | undefined, seen: string): boolean =>
+  headline?.condition === 'healthy' && seen !== 'healthy';
+
+function figuresOf(scene: Scene, state: string): readonly string[] {
+  const keys = keysIn(scene);
+  const isCounted = keys !== undefined && keys > 0 && state !== 'unavailable' && state !== 'unknown';
+  return [
+    ...(isCounted ? [amount(keys, 'key', 'keys')] : []),
+    ...(state === 'healthy' ? [replicasText(scene.settings)] : []),
+  ];
 }

@@ -9,6 +9,7 @@ import { wordedEvents, wordingOf } from '../../status/text/wording.ts';
 import type { SceneHistory } from '../scene-history.ts';
 import type { Present } from '../io/diagnosis.ts';
 import type { Playing } from '../io/playback.ts';
+import { useAbsence } from '../io/key-absence.ts';
 import { countsOf, type Scene } from '../scene.ts';
 import { sentence } from '../state-text.ts';
 import { Charts } from './charts.tsx';
@@ -63,7 +64,7 @@ export function Overview({ scene, sceneHistory, theme, playing, found, present }
   return (
     <main class={isKnown ? '' : 'stale'}>
       {isRing ? (
-        <Ring {...picture} found={found} />
+        <RingWithLookup {...picture} found={found} isLive={isLive} />
       ) : (
         <Replication {...picture} status={status} isKnown={isKnown} />
       )}
@@ -106,6 +107,11 @@ const NOT_RECORDED = {
   effect: 'no leader was reachable at this time',
   tone: 'unknown',
 } as const;
+
+/** Whether a key exists is not recorded, so a replay shows only its place. */
+function RingWithLookup({ isLive, ...ring }: RingProps & { readonly isLive: boolean }) {
+  return <Ring {...ring} isAbsent={useAbsence(isLive ? ring.found?.name : undefined)} />;
+}
 
 function Voters({ sceneHistory, at }: { readonly sceneHistory: SceneHistory; readonly at: number }) {
   const journal = sceneHistory.samplesIn(0, at).at(-1)?.journal;

@@ -28,6 +28,8 @@ export interface RingProps {
   readonly onOpen?: (slave: string) => void;
   /** The key that was looked up, and its partition. */
   readonly found?: { readonly name: string; readonly partition: number } | undefined;
+  /** Whether the key that was looked up is known not to exist. */
+  readonly isAbsent?: boolean;
 }
 
 /** With more slaves than this, their labels are small and omit the partition count. */
@@ -35,7 +37,8 @@ const NUMBERED_MAX = 14;
 /** With more slaves than this, only unhealthy slaves and the highlighted slave are labelled. */
 const NAMED_MAX = 40;
 
-export function Ring({ scene, theme, leftMs, headline, chosen, onChoose, onOpen, found }: RingProps) {
+export function Ring(props: RingProps) {
+  const { scene, theme, leftMs, headline, chosen, onChoose, onOpen, found, isAbsent = false } = props;
   const box = useRef<HTMLDivElement>(null);
   const size = useSize(box);
   const layout = useMemo(() => layoutOf(scene), [scene]);
@@ -73,11 +76,11 @@ export function Ring({ scene, theme, leftMs, headline, chosen, onChoose, onOpen,
       </div>
       <p class="legend" aria-live={found === undefined ? 'off' : 'polite'}>
         {framed === undefined ? (
-          <Legend isHollow={hasHues(scene, theme)} />
+          <Legend isHollow={hasHues(scene)} />
         ) : (
           <>
             {pointed === undefined && found !== undefined ? <b class="key">{found.name}</b> : undefined}
-            {pointed === undefined && found !== undefined ? ' is in ' : 'This is '}
+            {pointed === undefined && found !== undefined ? whereText(isAbsent) : 'This is '}
             {slotsText(scene, framed)}. {placeText(scene, framed)}
           </>
         )}
@@ -85,6 +88,9 @@ export function Ring({ scene, theme, leftMs, headline, chosen, onChoose, onOpen,
     </section>
   );
 }
+
+const whereText = (isAbsent: boolean): string =>
+  isAbsent ? ' does not exist in database 0. It would be in ' : ' is in ';
 
 const Legend = ({ isHollow }: { readonly isHollow: boolean }) => (
   <>

@@ -4,7 +4,7 @@
  *
  * The list is also the text alternative to the ring diagram.
  */
-import { useMemo, useState } from 'preact/hooks';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 
 import type { PictureSlave } from '../../status/picture.ts';
 import type { SceneHistory } from '../scene-history.ts';
@@ -136,7 +136,7 @@ function noteOn({ slave, at, areMachines }: SlaveProps): string {
 }
 
 function Details(props: SlaveProps) {
-  const { slave, sceneHistory, at, onOrder, areMachines, isKnown } = props;
+  const { slave, held, sceneHistory, at, onOrder, areMachines, isKnown } = props;
   const { id, state, address, pid, zone, ownKeys, previousKeys } = slave;
   const isDead = state === 'dead';
   const keys = areMachines
@@ -145,8 +145,12 @@ function Details(props: SlaveProps) {
   const death = isDead
     ? sceneHistory.eventsUntil(at).find((event) => event.kind === 'declared-dead' && event.slave === id)
     : undefined;
+  const isCounted = isKnown && !isDead && slave.countedPartitions === held.own;
+  const box = useRef<HTMLDivElement>(null);
+  // A click on the ring opens the details too, while the incidents may have pushed this list out of sight.
+  useEffect(() => box.current?.parentElement?.scrollIntoView({ block: 'nearest' }), []);
   return (
-    <div class="details">
+    <div class="details" ref={box}>
       <dl>
         <dt>Address</dt>
         <dd>{address}</dd>
@@ -155,7 +159,7 @@ function Details(props: SlaveProps) {
         {zone === undefined ? undefined : <dt>Zone</dt>}
         {zone === undefined ? undefined : <dd>{zone}</dd>}
         <dt>Keys</dt>
-        <dd>{isDead || !isKnown ? '–' : keys}</dd>
+        <dd>{isCounted ? keys : '–'}</dd>
       </dl>
       {death === undefined ? undefined : (
         <p>

@@ -3,7 +3,7 @@ import type { ClusterEvent } from '../../common/message/admin.ts';
 import { durationText } from '../../common/text/amounts.ts';
 import type { Wording } from '../../status/text/wording.ts';
 import type { SceneHistory } from '../scene-history.ts';
-import { type Playing, SPANS } from '../io/playback.ts';
+import { AUTOMATIC, type Playing, SPANS } from '../io/playback.ts';
 import { seconds } from '../state-text.ts';
 import { named } from '../../common/text/phrase.ts';
 
@@ -57,6 +57,7 @@ export function Timeline({ sceneHistory, playing, worded }: TimelineProps) {
         <option value={SPANS.short}>2 min</option>
         <option value={SPANS.long}>15 min</option>
       </select>
+      <Speed playing={playing} />
       <input
         type="range"
         aria-label="Time"
@@ -77,6 +78,22 @@ export function Timeline({ sceneHistory, playing, worded }: TimelineProps) {
     </div>
   );
 }
+
+const Speed = ({ playing }: Pick<TimelineProps, 'playing'>) => (
+  <select
+    class="speed"
+    aria-label="Playback speed"
+    value={playing.speed}
+    onChange={({ currentTarget }) => playing.setSpeed(Number(currentTarget.value))}
+  >
+    <option value={AUTOMATIC}>Auto speed</option>
+    {[0.1, 0.5, 1, 4, 16].map((speed) => (
+      <option key={speed} value={speed}>
+        {speed} ×
+      </option>
+    ))}
+  </select>
+);
 
 const agoText = ({ at, now }: Playing): string => `${seconds(now - at)} ago`;
 
