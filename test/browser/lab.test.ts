@@ -22,6 +22,24 @@ const SEED = 59;
 const BUG = 'shrinks-without-waiting';
 const BREAKING = 'seed=14&replication=successor&servers=1&slaves=4&partitions=8&kinds=pause,cut-off';
 
+/** Runs in the page: the texts in the ring's middle that have a corner on a painted part of the ring. */
+function textsOnRing(): readonly (string | null)[] {
+  const canvas = document.querySelector('canvas') as HTMLCanvasElement;
+  const { x, y, width } = canvas.getBoundingClientRect();
+  // The bands of the owners and of two followers end here (`bandsOf`).
+  const radius = 0.286 * width;
+  return [...document.querySelectorAll('.middle > *')].flatMap((element) => {
+    const range = document.createRange();
+    range.selectNodeContents(element);
+    const distances = [...range.getClientRects()].flatMap(({ left, right, top, bottom }) =>
+      [left, right].flatMap((a) =>
+        [top, bottom].map((b) => Math.hypot(a - x - width / 2, b - y - width / 2)),
+      ),
+    );
+    return distances.some((distance) => distance > radius) ? [element.textContent] : [];
+  });
+}
+
 describe('the laboratory', function () {
   this.timeout(60_000);
   let browser: Browser;
@@ -82,6 +100,32 @@ describe('the laboratory', function () {
         .waitFor();
     });
   }
+
+  it('keeps the text in its middle off the ring, which the traces have made small', async () => {
+    await page.emulateMedia({ reducedMotion: 'reduce' });
+    await page.locator('.breakage li', { hasText: 's3' }).getByRole('button', { name: 'Kill' }).click();
+    await page.locator('article', { hasText: 'All replicas restored' }).waitFor();
+    for (const at of [2_000, 2_200, 2_400, 2_600, 2_800]) {
+      await page.getByRole('slider', { name: 'Simulated time' }).fill(`${at}`);
+      expect(await page.evaluate(textsOnRing), `at ${at} ms`).to.deep.equal([]);
+    }
+  });
+
+  it('shows a dead slave’s range pass from previous to own, and onward', async () => {
+    await page.getByRole('button', { name: '2. A death' }).click();
+    await page.locator('.breakage li', { hasText: 's4' }).waitFor({ state: 'detached' });
+    await page.locator('.breakage li', { hasText: 's3' }).getByRole('button', { name: 'Kill' }).click();
+    await page.locator('article', { hasText: 'All replicas restored' }).waitFor();
+    const ranges = page.locator('.own-and-previous li:not(.dead) dd', { hasText: 's3: ' });
+    const places: string[] = [];
+    for (let at = 2_100; at < 6_000 && !/copying.*,own previous$/.test(places.join()); at += 30) {
+      await page.getByRole('slider', { name: 'Simulated time' }).fill(`${at}`);
+      const tables = await ranges.evaluateAll((all) => all.map(({ className }) => className));
+      const place = [...new Set(tables)].sort().join(' ');
+      if (place !== places.at(-1)) places.push(place);
+    }
+    expect(places.join(' → ')).to.match(/^previous → .*copying own.* → own previous$/);
+  });
 
   it('leads through its scenes, however fast the user goes on', async () => {
     await page.getByRole('button', { name: '6. All replicas gone' }).click();

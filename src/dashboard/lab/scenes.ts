@@ -30,7 +30,7 @@ export const scenes: readonly GuidedScene[] = [
     steps: [
       {
         setup: three('successor', 2),
-        text: 'Three slaves share 128 partitions, and each partition is a column. The outer ring shows its owner, which answers for its keys. The inner ring shows which slave is its replica.',
+        text: 'Three slaves share 128 partitions, and each partition is a column. The outer ring shows its owner, which answers for its keys. The inner ring shows its replica. A slave keeps what it owns in its table “own”, and its replicas in “previous”.',
       },
       {
         acts: [{ kind: 'write' }],
@@ -52,11 +52,11 @@ export const scenes: readonly GuidedScene[] = [
       },
       {
         play: { ms: 440, speed: 0.15 },
-        text: 'Half a second later the leases of s2 have run out, so no client can get an old value from it. Its replicas become the owners. No data has to move for that.',
+        text: 'Half a second later the leases of s2 have run out, so no client can get an old value from it. Its range passes from each successor’s “previous” to its “own”. No data has to move for that.',
       },
       {
         play: { ms: 1_500, speed: 0.3 },
-        text: 'Now some keys have one replica too few. The survivors make new ones, and the ring closes.',
+        text: 'Now some keys have one replica too few. So replicate() copies them onward, into the next slave’s “previous”, and the ring closes.',
       },
     ],
   },

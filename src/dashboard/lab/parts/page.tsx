@@ -11,9 +11,11 @@ import { Ring } from '../../parts/ring.tsx';
 import type { Lab } from '../io/lab.ts';
 import { REPLICAS_MAX, SLAVES_MAX, USUAL } from '../link.ts';
 import type { Setup } from '../messages.ts';
+import { sceneBefore } from '../tables.ts';
 import { Breakage } from './breakage.tsx';
 import { Guide } from './guide.tsx';
 import { Lanes } from './lanes.tsx';
+import { Tables } from './tables.tsx';
 import { clock, Transport } from './transport.tsx';
 
 export interface PageProps {
@@ -50,6 +52,7 @@ export function Page({ lab, hasDashboard, remark }: PageProps) {
             onChoose={onChoose}
             found={trail === undefined ? undefined : { name: 'hello', partition: trail.partition }}
           />
+          <Tables scene={scene} before={sceneBefore(sceneHistory, at)} theme={theme} />
           <aside>
             <Breakage lab={lab} scene={scene} theme={theme} chosen={chosen} onChoose={onChoose} />
             <Incidents
