@@ -211,8 +211,8 @@ describe('the dashboard', function () {
 
   it('blames no application for what is typed in the command line', async () => {
     await enter('gte hello', 'unknown command');
-    for (const key of ['a', 'b']) await gateway.call('TS.CREATE', key);
-    await enter('ts.createrule a b aggregation avg 10', 'CROSSSLOT');
+    await page.getByLabel('Server', { exact: true }).selectOption(`${HOST}:${cluster.location('s1').port}`);
+    await enter('rename a b', 'CROSSSLOT');
     // An application's mistake comes last, so its finding would come with the others.
     const headers = { 'content-type': 'application/json' };
     await fetch(`${address()}commands`, { method: 'POST', headers, body: '[["STE"]]' });

@@ -31,6 +31,9 @@ export const WHOLE_BYTES_MAX = 256 * 1024;
 
 export const COMMANDS_MAX = 1_000;
 
+/** The `lib-name` of the connections that run the dashboard's own commands. */
+export const DASHBOARD_LIB_NAME = 'piazza-dashboard';
+
 /** A string that was truncated. */
 export interface Cut {
   readonly start: string;

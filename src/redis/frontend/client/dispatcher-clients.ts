@@ -7,6 +7,7 @@ import {
   type DispatcherOptions,
   isFromServer,
 } from '../session/role.ts';
+import { DASHBOARD_LIB_NAME } from '../../../common/message/console.ts';
 import { save } from '../session/saving.ts';
 import { shutdown } from '../session/shutdown.ts';
 import { sync } from '../session/sync.ts';
@@ -20,7 +21,7 @@ import type { Queued } from '../transactions/transaction.ts';
 export function visit(client: Client, address: string, isDashboard: boolean): void {
   if (isFromServer(client) && /^[\w.:%-]{1,64}$/.test(address)) client.connection.name = `browser:${address}`;
   client.isVisitor = true;
-  client.connection.isDashboard = isDashboard;
+  if (isDashboard) client.connection.libName = DASHBOARD_LIB_NAME;
   client.connection.reply(OK);
 }
 

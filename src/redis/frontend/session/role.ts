@@ -41,8 +41,6 @@ export interface DispatcherConnection extends Spectator, BlockingClient, LinkCon
   tellOrigins?(): void;
   /** Where the client's commands are counted when they are answered. */
   stats?: CommandStats | undefined;
-  /** Set if the commands are the dashboard's own, so that their errors are no application's. */
-  isDashboard?: boolean;
   /** Called for a command that is refused before it gets here, because it is too large. */
   onOversized?: (() => void) | undefined;
 }

@@ -1,4 +1,5 @@
 /** Reports the times and sizes of one connection's commands, for INFO, SLOWLOG, COMMANDLOG and HOTKEYS. */
+import { DASHBOARD_LIB_NAME } from '../../../../common/message/console.ts';
 import { type Reply, replyIn } from '../../../../common/reply.ts';
 import { firstRequestIn, type WireRequest } from '../../../resp/request.ts';
 import type { ConnectionDeps } from './connection-deps.ts';
@@ -18,7 +19,7 @@ type Logged = Holder &
     readonly database: number;
     readonly user: User | undefined;
     readonly stats: CommandStats | undefined;
-    readonly isDashboard: boolean;
+    readonly libName: string;
   };
 
 /**
@@ -61,7 +62,7 @@ export class CommandLogs<Client extends Logged> {
     if (user === undefined && stats?.knows(args) === false) return;
     // The errors and the hot keys of a forwarded command count at the server of its client. Those of the dashboard's
     // own commands count nowhere, since they say nothing about an application.
-    if (isServer(client) || client.isDashboard) {
+    if (isServer(client) || client.libName === DASHBOARD_LIB_NAME) {
       stats?.noteOfServer(args, tookMs, replyIn(client.protocol, reply), raw);
       return this.#noteIfSlow(args, tookMs);
     }

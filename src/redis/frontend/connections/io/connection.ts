@@ -72,8 +72,6 @@ export class RespConnection implements Holder {
   user: User | undefined;
   /** The statistics for commands that do not take the fast path. Set by the handler. */
   stats: CommandStats | undefined;
-  /** Whether the commands are the dashboard's own. Set by the handler. */
-  isDashboard = false;
   /** Called when a command is refused because it is too large. Set by the handler. */
   onOversized: (() => void) | undefined;
   /** Called in each turn in which a deferred reply has come. Set by the handler. */
