@@ -11,11 +11,12 @@ import { Redis } from 'ioredis';
 import type { Browser, Page } from 'playwright-core';
 
 import { openBrowser, openPage } from '../support/browser.ts';
+import { serveFolder } from '../support/folder-server.ts';
 import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
 import { removeAll, startPiazzaServers } from '../support/processes/piazza-servers.ts';
 import { pause } from '../support/processes/program.ts';
 import { DataPage } from './data-page.ts';
-import { serveWorldWith } from './planted.ts';
+import { PAGES, serveWorldWith } from './planted.ts';
 
 const FOLDER = 'docs/pictures';
 const SIZE = { width: 1_280, height: 800 };
@@ -139,9 +140,31 @@ async function ofLaboratory(browser: Browser): Promise<void> {
   }
 }
 
+/** A dead slave's range in its successor's `own`, while it is being copied onward. */
+async function ofTables(browser: Browser): Promise<void> {
+  const server = await serveFolder(PAGES);
+  try {
+    const { page } = await openPage(browser, `http://${HOST}:${server.port}/lab.html`, { viewport: SIZE });
+    await page.getByRole('button', { name: '2. A death' }).click();
+    await page.locator('.breakage li', { hasText: 's3' }).waitFor();
+    await page.locator('.breakage li', { hasText: 's4' }).waitFor({ state: 'detached' });
+    await page.getByRole('combobox', { name: 'Speed' }).selectOption('1');
+    await page.locator('.breakage li', { hasText: 's2' }).getByRole('button', { name: 'Kill' }).click();
+    await page.locator('article', { hasText: 'All replicas restored' }).waitFor();
+    await page.getByRole('slider').fill('2300');
+    for (let at = 2_310; (await page.locator('.copying span', { hasText: 's2' }).count()) === 0; at += 10)
+      await page.getByRole('slider').fill(`${at}`);
+    await pause(2_000);
+    await take(page, 'lab');
+  } finally {
+    await server.close();
+  }
+}
+
 mkdirSync(FOLDER, { recursive: true });
 const browser = await openBrowser();
 await ofMachines(browser);
 await ofCluster(browser);
+await ofTables(browser);
 await ofLaboratory(browser);
 await browser.close();
