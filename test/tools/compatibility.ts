@@ -26,7 +26,9 @@ export function differenceRows(): Rows {
 }
 
 function remarkOf({ name, remark, subcommands = [] }: CommandSpec): string {
-  const words = subcommands.map((spec) => `\`${spec.name.slice(name.length + 1).toUpperCase()}\``);
+  const words = subcommands
+    .filter((spec) => spec.name !== `${name}|help`)
+    .map((spec) => `\`${spec.name.slice(name.length + 1).toUpperCase()}\``);
   return [
     ...(words.length > 0 ? [words.join(', ')] : []),
     ...[remark, ...subcommands.map((spec) => spec.remark)].filter((text) => text !== undefined),

@@ -7,12 +7,11 @@ import { PARTITIONS_PRESET } from '../../src/common/partition-count.ts';
 import { programs } from '../../src/common/config/schema.ts';
 import { groups, optionOf, type Setting } from '../../src/common/config/setting.ts';
 import { described, NO_DEFAULT, presetText } from '../../src/common/config/setting-text.ts';
-import { PORT_MAX } from '../../src/common/address.ts';
 import { type Lifetime, namesWith } from '../../src/redis/settings/all-settings.ts';
 
 const HEAD = `# Settings
 
-The options of servers and client. \`npm run docs\` prints this page from \`src/common/config/schema.ts\`: change it there.
+<!-- npm run docs writes this page from src/common/config/schema.ts -->
 
 A setting can come from four places. The first of them that has it wins:
 
@@ -24,12 +23,12 @@ A setting can come from four places. The first of them that has it wins:
 An option's second name ("also …") works in all these places.
 
 To change an option, restart the server with the new value. Only the options that are marked "fixed when the cluster is
-created" cannot change. Redis' settings can also [change at run time](#changes-at-run-time). [Limits](limits.md) has the
-largest sizes and counts, and the options that change them.
+created" cannot change. Redis' settings can also [change at run time](configuration.md). An option that says
+"whether" takes \`yes\` or \`no\`, unless it lists other values.
 
-- **Mistakes:** a program with an invalid value, or an unknown option or key, does not start. It lists all mistakes on
-  standard error and exits with status 2. A \`PIAZZA_…\` variable that is a letter or two off a known one is such a
-  mistake. Any other unknown one is a warning.
+- **Mistakes:** a program with an invalid value, or an unknown option or key, does not start. It lists all mistakes,
+  with the allowed ranges, and exits with status 2. A \`PIAZZA_…\` variable that is a letter or two off a known one is
+  such a mistake. Any other unknown one is a warning.
 - **Several addresses or names:** repeat the option, separate them by commas in a variable, or write a list in the file.
 - **Ports:** 0 lets the system choose. It also chooses if a default such as port + 10000 would be above 65535.
 - **Blanks and quotes** around a value do not matter, except in a password. An empty variable is a mistake: remove it to
@@ -65,17 +64,17 @@ const listed = (lifetime: Lifetime): string =>
     .map((name) => `\`${name}\``)
     .join(', ');
 
-const AT_RUN_TIME = `### Changes at run time
-
-A change at any server holds for the whole cluster. \`CONFIG REWRITE\` [keeps it](configuration.md) for good.
-
-| changed by | unless it is saved, lasts |
-| --- | --- |
-| \`ACL SETUSER\`, \`ACL DELUSER\`; \`CONFIG SET\` of ${listed('until-restarts')} | until [every machine has restarted](security.md#users) |
-| \`CONFIG SET\` of ${listed('until-edited')} | until a server starts with that option edited |
-| any other \`CONFIG SET\` | until all servers are down together |
-| \`FT.CONFIG SET\` | for ever: it is stored with the data |
-`;
+/** The table of docs/configuration.md: how long a change at run time lasts. */
+export const lifetimeRows = (): readonly (readonly string[])[] => [
+  ['changed by', 'unless it is saved, lasts'],
+  [
+    `\`ACL SETUSER\`, \`ACL DELUSER\`; \`CONFIG SET\` of ${listed('until-restarts')}`,
+    'until [every machine has restarted](security.md#users-in-files)',
+  ],
+  [`\`CONFIG SET\` of ${listed('until-edited')}`, 'until a server starts with that option edited'],
+  ['any other `CONFIG SET`', 'until all servers are down together'],
+  ['`FT.CONFIG SET`', 'for ever: it is stored with the data'],
+];
 
 const ARCHIVE = `## piazza-archive
 
@@ -126,7 +125,6 @@ export const configPage = (): string =>
       `It also has these options of the sections below: ${written(server.filter(isOfParts).map(optionOf).join(', '))}.`,
     ),
     REDIS_CONF,
-    AT_RUN_TIME,
     section('Both servers', coordination.filter(isShared)),
     section('coordination-server', coordination.filter(isOwn)),
     section('slave-server', slave.filter(isOwn)),
@@ -145,18 +143,24 @@ function section(title: string, settings: readonly Setting[]): string {
 const written = (text: string): string =>
   text
     .replaceAll('|', '\\|')
-    .replaceAll(/--[a-z][a-z-]*/g, '`$&`')
+    .replaceAll(/`[^`]*`|--[a-z][a-z-]*/g, (code) => (code.startsWith('`') ? code : `\`${code}\``))
     .replaceAll(/docs\/([a-z]+\.md)/g, '[$&]($1)');
+
+/** The head of the page says once what a switch takes. */
+const YES_OR_NO = /(?<=^whether .*): (yes or no|no or yes)$/;
 
 function row(setting: Setting): string {
   const preset = presetText(setting) === NO_DEFAULT ? '' : `\`${presetText(setting)}\``;
   const advice = setting.why.startsWith('Default: ') ? '' : `<br>${written(setting.why)}`;
-  const what = `${written(described(setting))}.${limitsOf(setting)}${advice}`;
+  const what = `${written(described(setting).replace(YES_OR_NO, ''))}.${limitsOf(setting)}${advice}`;
   return `| \`${optionOf(setting)}\` | ${preset} | ${what} |`;
 }
 
-/** The limits of a number. Every port has the same. */
+/** A higher maximum only guards against nonsense, or is in docs/limits.md. */
+const PRINTED_MAX = 1_024;
+
+/** The range of a number, if users may well reach its end. */
 function limitsOf(setting: Setting): string {
-  if (!('min' in setting) || setting.max === PORT_MAX) return '';
+  if (!('min' in setting) || setting.max > PRINTED_MAX) return '';
   return ` From ${setting.min} to ${setting.max}.`;
 }

@@ -8,7 +8,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { faults } from '../../src/common/fault.ts';
 import { isForClients, piazzaSubcommands, usageOf } from '../../src/redis/resp/piazza/subcommands.ts';
 import { commandRows, differenceRows } from './compatibility.ts';
-import { configPage } from './config-docs.ts';
+import { configPage, lifetimeRows } from './config-docs.ts';
 import {
   commandLimits,
   crossPartitionLimits,
@@ -35,9 +35,9 @@ const errorRows = (): Rows => [
     `\`${code}\``,
     definite ? 'yes' : 'no',
     advice,
-    code === 'LIMIT' ? 'the input exceeds a [limit](limits.md); nothing was done' : text,
+    code === 'LIMIT' ? 'the input exceeds a [limit](limits.md)' : text.replace('; nothing was done', ''),
   ]),
-  ['`LIMIT temporary:`', 'yes', 'try again later', 'a state that passes is in the way; nothing was done'],
+  ['`LIMIT temporary:`', 'yes', 'try again later', 'a state that passes is in the way'],
 ];
 
 const piazzaRows = (): Rows => [
@@ -58,6 +58,7 @@ export const pages: readonly Page[] = [
     piazza: piazzaRows,
   }),
   { path: 'docs/settings.md', text: configPage },
+  pageWithTables('docs/configuration.md', { lifetimes: lifetimeRows }),
   pageWithTables('docs/guarantees.md', { errors: errorRows }),
   pageWithTables('docs/limits.md', {
     values: () => limitRows(valueLimits),

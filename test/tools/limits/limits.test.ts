@@ -6,7 +6,7 @@ import { scaledToMemory } from '../../../src/common/memory/limits.ts';
 import { textOf } from '../../support/source-tree.ts';
 import { commandLimits, replyLimits, scriptLimits, valueLimits } from './commands.ts';
 import { SHARES } from './shares.ts';
-import { LARGE, limitRows, limitsOn, size, SMALL } from './table.ts';
+import { LARGE, LIMIT, limitRows, limitsOn, size, SMALL } from './table.ts';
 
 describe('docs/limits.md', () => {
   it("has figures for the chart's memory limit", () => {
@@ -30,5 +30,12 @@ describe('docs/limits.md', () => {
     const [, row] = limitRows(() => [['A value', size(scaledToMemory(VALUE_BYTES_MAX)), '']]);
     expect(row).to.deep.equal(['A value', '128 MiB (**64 MiB**)', '']);
     expect(scaledToMemory(1)).to.equal(1);
+  });
+
+  it('repeats only the figures that are lower, and needs no column for the usual outcome', () => {
+    const [, row] = limitRows(() => [
+      ['A list', `1,000 keys, ${size(scaledToMemory(VALUE_BYTES_MAX))}`, LIMIT],
+    ]);
+    expect(row).to.deep.equal(['A list', '1,000 keys, 128 MiB (**64 MiB**)']);
   });
 });

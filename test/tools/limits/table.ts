@@ -44,16 +44,28 @@ export function limitsOn(machine: Machine, limits: Limits): readonly Limit[] {
   }
 }
 
+/** The page says once that `LIMIT` is the usual outcome, so the last column has only the others, if there are any. */
 export function limitRows(limits: Limits): readonly (readonly string[])[] {
   const small = limitsOn(SMALL, limits).map(([, limit]) => limit);
+  const large = limitsOn(LARGE, limits);
+  const columns = large.every(([, , beyond]) => beyond === LIMIT) ? 2 : 3;
   return [
     ['limit', `at most (with ${size(SMALL.bytes)})`, 'beyond it'],
-    ...limitsOn(LARGE, limits).map(([what, limit, beyond], row) => [
+    ...large.map(([what, limit, beyond], row) => [
       what,
-      small[row] === limit ? limit : `${limit} (**${small[row]}**)`,
-      beyond,
+      withLower(limit, small[row] ?? limit),
+      beyond === LIMIT ? '' : beyond,
     ]),
-  ];
+  ].map((cells) => cells.slice(0, columns));
+}
+
+/** A limit may have several figures. Each is followed by the small machine's, if that differs. */
+function withLower(limit: string, lower: string): string {
+  const lowerFigures = lower.split(', ');
+  return limit
+    .split(', ')
+    .map((figure, at) => (figure === lowerFigures[at] ? figure : `${figure} (**${lowerFigures[at]}**)`))
+    .join(', ');
 }
 
 export const count = (number: number): string => number.toLocaleString('en-US');
