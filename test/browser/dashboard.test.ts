@@ -97,6 +97,9 @@ describe('the dashboard', function () {
     await page.getByText('{draft} is in partition').waitFor();
     await gateway.rename('{draft}', '{draft}:sent');
     await page.getByText('{draft} does not exist in database 0. It would be in partition').waitFor();
+    await go('Machines');
+    await go('Overview');
+    expect(await field.inputValue(), 'the field stays with its answer').to.equal('{draft}');
     await field.clear();
     await page.getByText('Outer ring: owner').waitFor();
   });

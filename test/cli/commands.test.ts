@@ -71,7 +71,7 @@ describe('status --watch', () => {
 
 describe('import', () => {
   const load = async (content: string, cluster = mapCluster(), ...options: readonly string[]) => {
-    const world = stringWorld(cluster);
+    const world = Object.assign(stringWorld(cluster), { wallMs: () => 1_000_000_000_000 });
     world.files.set('f', content);
     return { ...(await told(world, 'import', 'f', ...options)), table: cluster.table };
   };
@@ -165,10 +165,13 @@ describe('import', () => {
       },
     });
     const { err } = await load(
-      '{"key":"user:7","type":"hash","value":["name","Ada"],"encoding":"utf8","expiresAt":1000001}\n',
+      '{"key":"user:7","type":"hash","value":["name","Ada"],"encoding":"utf8","expiresAt":1000000000001}\n',
       cluster,
     );
-    expect([err, asked]).to.deep.equal([['1 stored'], ['RESTORE user:7 1000001 ABSTTL REPLACE name Ada']]);
+    expect([err, asked]).to.deep.equal([
+      ['1 stored'],
+      ['RESTORE user:7 1000000000001 ABSTTL REPLACE name Ada'],
+    ]);
   });
 
   it('stores a collection in parts if it is too large for one write', async () => {
@@ -195,10 +198,10 @@ describe('import', () => {
       },
     });
     const content =
-      '{"key":"a","value":"1","expiresAt":999999}\n{"key":"b","value":"2","expiresAt":1000001}\n';
+      '{"key":"a","value":"1","expiresAt":999999999999}\n{"key":"b","value":"2","expiresAt":1000000000001}\n';
     const { out } = await load(content, cluster, '--json');
     expect(JSON.parse(out)).to.deep.equal({ stored: 1, expired: 1, failed: 0, lines: 2 });
-    expect(asked).to.deep.equal(['SET b 2 PXAT 1000001']);
+    expect(asked).to.deep.equal(['SET b 2 PXAT 1000000000001']);
   });
 });
 

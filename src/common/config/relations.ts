@@ -21,7 +21,10 @@ interface Relation<Config> {
 
 /** Whether this server runs a whole ring for this machine alone, and so can make the ring's secret itself. */
 export const makesLocalSecret = (config: CoordinationConfig): boolean =>
-  config.withSlaves > 0 && isLoopback(config.host) && !listsOtherServers(config);
+  config.withSlaves > 0 &&
+  config.protectedMode === 'yes' &&
+  isLoopback(config.host) &&
+  !listsOtherServers(config);
 
 const hasSecret = (config: CoordinationConfig | SlaveConfig): boolean =>
   config.secretFile !== undefined || ('withSlaves' in config && makesLocalSecret(config));

@@ -23,3 +23,11 @@ export function useTabState<Value>(name: string, initial: Value): readonly [Valu
   };
   return [value, keep];
 }
+
+export function forgetTabState(): void {
+  try {
+    sessionStorage.clear();
+  } catch {
+    // Storage is disabled, so nothing is kept.
+  }
+}

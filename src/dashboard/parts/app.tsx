@@ -49,7 +49,7 @@ export function App({ live }: { readonly live: LiveUpdates }) {
     <>
       <Header page={page} onScheme={onScheme}>
         <VisitorNote isReached={trouble === undefined} />
-        {page === 'ring' && partitions > 1 ? <Lookup onLook={look} /> : undefined}
+        {page === 'ring' && partitions > 1 ? <Lookup name={key} onLook={look} /> : undefined}
       </Header>
       <Banner diagnosis={present.diagnosis} hasWarnings={page === 'ring'} />
       {page === 'ring' ? (
@@ -99,12 +99,13 @@ function Tools({ page, scene, theme, present }: ToolsProps) {
   );
 }
 
-const Lookup = ({ onLook }: { readonly onLook: (key: string) => void }) => (
+const Lookup = ({ name, onLook }: { readonly name: string; readonly onLook: (key: string) => void }) => (
   <form class="lookup" role="search" onSubmit={(event) => event.preventDefault()}>
     <input
       type="search"
       placeholder="Where is this key?"
       aria-label="Where is this key?"
+      value={name}
       onInput={({ currentTarget }) => onLook(currentTarget.value)}
     />
   </form>

@@ -2,6 +2,7 @@
 import { LOGGED_OUT, type Visitor } from '../../common/message/console.ts';
 import { useAction, useAsked } from '../io/requests.ts';
 import { fetchJson, POST } from '../io/commands.ts';
+import { forgetTabState } from '../io/tab-state.ts';
 import { shown } from '../keys.ts';
 import { ErrorMessage } from './widgets.tsx';
 
@@ -36,6 +37,8 @@ async function logOut(): Promise<void> {
     request.send();
   });
   if (request.status !== 200) throw new Error('You may still be logged in: close the browser.');
+  // The tab remembers the open key and the pattern, which the next user may not be allowed to see.
+  forgetTabState();
   // Clears the data from the screen, in case the next login is cancelled.
   document.body.replaceChildren('Logged out.');
   location.reload();

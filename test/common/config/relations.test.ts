@@ -36,6 +36,7 @@ describe('relations', () => {
     expect(coordination(ring)).to.deep.equal([]);
     for (const more of [
       { 'with-slaves': '0' },
+      { 'protected-mode': 'no' },
       { coordination: 'a:1,b:1' },
       { host: '10.0.0.1', 'protected-mode': 'no' },
     ])

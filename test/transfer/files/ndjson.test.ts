@@ -15,7 +15,7 @@ describe('a record', () => {
         bytes,
         bytes,
         fc.option(
-          fc.oneof(fc.integer({ min: 1, max: 1e9 - 1 }), fc.integer({ min: 1e11, max: 2 ** 53 - 1 })),
+          fc.integer({ min: 1e12, max: 2 ** 53 - 1 }),
           { nil: undefined },
         ),
         (key, value, expiresAtMs) => {
@@ -29,12 +29,12 @@ describe('a record', () => {
   it('has the times of fields that expire, one for each', () => {
     const lineWith = (times: string): string =>
       `{"key":"h","type":"hash","value":["a","1","b","2"],"encoding":"utf8","fieldsExpireAt":${times}}`;
-    const parsed = parseRecord(lineWith('[null,5]'));
+    const parsed = parseRecord(lineWith('[null,1893456000005]'));
     const [record] = parsed.kind === 'records' ? parsed.records : [];
     const collection = record && decodeCollection(record.value);
     const line = collection && recordText({ key: Buffer.from('h'), expiresAtMs: undefined, collection });
-    expect(line).to.equal(lineWith('[null,5]'));
-    for (const times of ['[5]', '[0,5]', '["5",5]', '5'])
+    expect(line).to.equal(lineWith('[null,1893456000005]'));
+    for (const times of ['[1893456000005]', '[0,1893456000005]', '[5,1893456000005]', '1893456000005'])
       expect(parseRecord(lineWith(times)).kind).to.equal('complaint');
   });
 
@@ -69,7 +69,7 @@ describe('a record', () => {
           }
           const value = items.toRecord() as Buffer;
           const collection = decodeCollection(value);
-          const found = { key: Buffer.from('k'), expiresAtMs: 5 };
+          const found = { key: Buffer.from('k'), expiresAtMs: 1893456000005 };
           const record = { ...found, value, isCollection: true };
           if (collection === undefined) throw new Error('the record is whole');
           expect(parseRecord(recordText({ ...found, collection }))).to.deep.equal({
@@ -144,6 +144,8 @@ describe('a record', () => {
     '{"key":"k","value":"v","expiresAt":"2030-02-30T00:00Z"}': 'is not a time in ISO 8601',
     '{"key":"k","value":"v","expiresAt":"20300101120000"}': 'could be a date or a number',
     '{"key":"k","value":"v","expiresAt":"3600"}': 'could be a duration',
+    '{"key":"k","value":"v","expiresAt":3600}': 'could be a duration',
+    '{"key":"k","value":"v","expiresAt":203001311200}': 'could be a date or a number',
     '{"key":"k","value":"v","expiresAt":"1893456000"}': 'seems to be in seconds',
     '{"key":"k","value":"v","expiresAt":1893456000.5}': 'seems to be in seconds',
     '{"key":"k","value":null}': 'has no valid "value"',
