@@ -298,7 +298,7 @@ function report(state: State): void {
     isLowOnSpace: host.isLowOnSpace,
     ...(state.scrub.endedAt !== undefined && { scrubbedAt: state.scrub.endedAt }),
     ...(indexes.length > 0 && { indexes: indexSummaryOf(indexes) }),
-    commands: state.commands,
+    commands: state.commands + state.roundCommands,
     copiedBytes: host.copiedBytes,
     writeTimes: host.samples.times,
   });

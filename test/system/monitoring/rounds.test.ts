@@ -110,4 +110,12 @@ describe('rounds, as operators see them', function () {
       (await redis.info('piazza')).includes('piazza_old_locks:0\r\n'),
     );
   });
+
+  it("count each of a pipeline's commands at its slave", async () => {
+    const counted = async (): Promise<number> =>
+      (await cluster.status()).slaves.reduce((sum, { commands = 0 }) => sum + commands, 0);
+    const before = await counted();
+    await redis.pipeline(Array.from({ length: 3_000 }, (_, at) => ['set', `counted:${at}`, 'v'])).exec();
+    await until('counted', async () => (await counted()) >= before + 3_000, { pollMs: STATUS_POLL_MS });
+  });
 });

@@ -14,10 +14,7 @@ describe('a record', () => {
       fc.property(
         bytes,
         bytes,
-        fc.option(
-          fc.integer({ min: 1e12, max: 2 ** 53 - 1 }),
-          { nil: undefined },
-        ),
+        fc.option(fc.integer({ min: 1e12, max: 2 ** 53 - 1 }), { nil: undefined }),
         (key, value, expiresAtMs) => {
           const record = { key, value, expiresAtMs };
           expect(parseRecord(recordText(record))).to.deep.equal({ kind: 'records', records: [record] });

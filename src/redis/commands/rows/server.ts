@@ -83,7 +83,7 @@ export const server: readonly Row[] = [
     },
   }),
   command('server', 'save', 'Write a dump, and wait for it', {
-    remark: 'only at [`piazza-server`](backups.md#dumps), like `BGSAVE` and `BGREWRITEAOF`',
+    remark: 'at `piazza-server` or [a gateway](backups.md#dumps), like `BGSAVE` and `BGREWRITEAOF`',
   }),
   command('server', 'bgsave', 'Write a dump in the background'),
   command('server', 'bgrewriteaof', 'Write the append-only files anew'),

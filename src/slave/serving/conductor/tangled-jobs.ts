@@ -210,6 +210,7 @@ export class TangledJobs {
     const replies: Reply[] = [];
     for (const one of placed) {
       this.#context.meter.noteCommand(one.command);
+      this.#context.host.state.roundCommands += 1;
       const reply = yield* this.#runCommand(one);
       if (reply instanceof CommandError) return reply.failure;
       // Later commands of a transaction assume that this one has run as in Redis.

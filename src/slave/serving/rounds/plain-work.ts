@@ -123,7 +123,7 @@ export class PlainWork {
     if (writeSet.effects.some(({ key }) => !isHidden(key) && !base.holds(map.selectedKey(key))))
       throw new CommandError(crossSlot);
     for (const lookups of this.#allLookups) countLookups(state, lookups);
-    state.commands += pieces.length;
+    state.roundCommands += pieces.length;
     return { kind: 'ran', replies, refused, changes };
   }
 
