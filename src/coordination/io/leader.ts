@@ -57,7 +57,7 @@ import { isAlone } from '../election/server-position.ts';
 const VOTERS_MAX = 5;
 
 const ONLY_A_GATEWAY =
-  'this server is only a gateway, and reaches no leader: ask a coordination server, or start those that are down';
+  'this server is only a gateway, and reaches no leader: check that --coordination names the peer ports (usually 17000) of servers that run';
 
 export class Leader {
   readonly roster: Roster;

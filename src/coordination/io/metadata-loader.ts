@@ -20,6 +20,7 @@ import {
   type RewriteStep,
   type SettledOptions,
 } from '../../common/maxmemory.ts';
+import type { DeclaredUsers } from '../../common/message/servers.ts';
 import type { OrderedStore } from '../../common/store/ordered-store.ts';
 import { clusterIn, type ClusterMetadata, type UsersRecord } from '../metadata-log.ts';
 import { metadataIn, initialMetadataOf, type InitialMetadata } from './metadata-log-store.ts';
@@ -92,7 +93,7 @@ export class MetadataLoader {
     } = options;
     const server = { store: own.store, name, start: `${own.start}` };
     const notes = own.usersNotes ?? {};
-    this.#file = new OwnFile(declaredUsersOf(config, usersOfFile(notes.last?.users)), notes, own.start);
+    this.#file = new OwnFile(declaredUsersOf(config, this.#usersBefore(notes.last?.users)), notes, own.start);
     this.declarations = new HeardDeclarations(server, this.#file.told, config.coordination.length);
     const maxmemory = maxmemoryOf(config);
     this.#mark = this.#markWith(maxmemory);
@@ -106,6 +107,16 @@ export class MetadataLoader {
     this.#settled = isWritten ? own.writing : (own.settled ?? unchanged);
     this.#edit = editOf(maxmemory, this.#settled);
     this.#kept = this.#keep();
+  }
+
+  /**
+   * The users that a users file would replace: those of this server's last configuration, or if that declared none,
+   * those that commands have set.
+   */
+  #usersBefore(last: DeclaredUsers | undefined): Users {
+    const isFirstFile = last === undefined && this.#options.config.usersFile !== undefined;
+    const lines = isFirstFile ? this.stored()?.users?.lines : undefined;
+    return lines === undefined ? usersOfFile(last) : usersFrom(lines);
   }
 
   get #areOptionsNew(): boolean {

@@ -38,7 +38,7 @@ export class RingDumps {
   constructor({ dir, store, job, isFilling, changes, log }: RingDumpsDeps) {
     const home = resolve(dir);
     this.#log = log;
-    this.#publisher = new Publisher({ home, dir: home, ...DUMP_NAMES }, () => store, log);
+    this.#publisher = new Publisher({ home, dir: home, isPrivate: true, ...DUMP_NAMES }, () => store, log);
     this.saver = new Saver(
       { points: [], isAppendOnly: false, hasName: true },
       {

@@ -13,6 +13,8 @@ const SAID_CHARACTERS_MAX = 500;
 export interface DumpFile {
   /** The file must not exist yet. */
   readonly path: string;
+  /** Whether only the server's user may read the file. Otherwise the umask decides, as in Redis. */
+  readonly isPrivate: boolean;
   /** The space that must stay free on the file system. */
   readonly spareBytes: number;
   /** Whether the dump is meant for Redis or for Valkey, whose formats differ. */

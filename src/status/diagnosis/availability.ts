@@ -140,7 +140,9 @@ function safety(status: Status): readonly Finding[] {
 function safetyAdvice(status: Status): string {
   const { machines, replicas: wanted } = status;
   if (machines.length < MACHINES_MIN)
-    return 'to survive that, run three machines that all have the data: piazza-server --servers A,B,C';
+    return machines.some(({ servers }) => servers.some(({ slave }) => slave !== undefined))
+      ? 'to survive that, run three machines that all have the data: piazza-server --servers A,B,C'
+      : 'to survive that, run the ring on three machines: see "From npm start to three machines" in docs/operating.md';
   const ailing = namedReportsOf(status).filter(({ slave }) => (slave?.sick ?? slave?.damage) !== undefined);
   if (ailing.length > 0) return `mend or replace ${listed(ailing.map(nameOf))}, and stop no other meanwhile`;
   if (wanted === 1) return 'to survive that, keep each key on several machines: see --replicas';

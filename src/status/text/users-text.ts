@@ -25,4 +25,4 @@ export const outdatedText = ({ areFilesOutdated }: UsersStatus): string | undefi
     : undefined;
 
 export const SAVE_ADVICE =
-  'to keep the change, send CONFIG REWRITE or ACL SAVE, or make it in the configuration of every server';
+  'to keep the change, make it in the password file or configuration of every server; with a redis.conf or a users file, you can send CONFIG REWRITE or ACL SAVE instead';

@@ -1,5 +1,13 @@
 /** A ring that presents itself as one Redis, and the options that the ring of `npm start` takes without a secret. */
-import { chownSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  chownSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -67,6 +75,22 @@ describe('a ring on one machine', function () {
     await until('written', async () => (await askOnce(at, 'AUTH app sesame', 'SET a 1')) === '+OK');
     expect(await askOnce(at, 'GET a')).to.match(/^-NOAUTH/);
     expect(await askOnce(at, 'AUTH app sesame', 'SAVE')).to.equal('+OK');
+    expect(statSync(join(dir, 'server', 'dump.rdb')).mode & 0o777).to.equal(0o600);
+  });
+
+  it('is not opened by a first file of users that lacks the user default', async () => {
+    const at = await start('coordination-server', '--with-slaves', '1');
+    await until('set', async () => (await askOnce(at, 'CONFIG SET requirepass sesame')) === '+OK');
+    programs[0].signal('SIGTERM');
+    await programs[0].ended;
+    const file = join(dir, 'users.acl');
+    writeFileSync(file, 'user app on >other ~* +@all\n');
+    const args = ['--with-slaves', '1', '--users-file', file];
+    const refused = run('coordination-server', '--port', '0', '--dir', join(dir, 'server'), ...args);
+    expect((await refused.ended).status).to.equal(1);
+    expect(refused.tail).to.include('give default its password there');
+    appendFileSync(file, 'user default on >sesame ~* &* +@all\n');
+    expect(await askOnce(await start('coordination-server', ...args), 'GET a')).to.match(/^-NOAUTH/);
   });
 
   it('leaves no secret if its start fails beside a server that has none', async () => {

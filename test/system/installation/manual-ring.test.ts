@@ -14,7 +14,7 @@ const THREE = ['one', 'two', 'three'] as const;
 
 /** The folder in which the operator types. */
 const HOME = '/var/lib';
-const NPM_START = packageJson.scripts.start.replace(/^.*main\.js/, 'coordination-server');
+const NPM_START = packageJson.scripts.start.replace(/exec .*main\.js/, 'coordination-server');
 const KEYS = Array.from({ length: 300 }, (_, index) => `k${index}`);
 
 const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-cli not installed');
@@ -60,8 +60,8 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
 
   const npmStart = (): Promise<Typed> => start({ line: NPM_START, output: /cluster is healthy|started s3/ });
 
-  async function stop(typed: Typed, options = '--with-slaves'): Promise<void> {
-    await machines.run('one', `pkill -TERM -f 'bin/coordination-serve[r] ${options}'`);
+  async function stop(typed: Typed, options = '$'): Promise<void> {
+    await machines.run('one', `pkill -TERM -f 'bin/coordination-serve[r] ?${options}'`);
     expect(await typed.ended, typed.said).to.equal(0);
   }
 

@@ -125,7 +125,7 @@ function changeOf(usersFile: string, files: Files, before = openUsers): Declared
     );
   if (lacksDefault(users) && !letsAllDoAll(before))
     throw new Error(
-      `${usersFile} is empty or has no line for the user default, and so would let everybody in: restore the file. ` +
+      `${usersFile} is empty or has no line for the user default, and so would let everybody in: restore the file, or give default its password there. ` +
         'If you mean to let everybody in, add the line "user default on nopass ~* &* +@all"',
     );
   return declaredLinesOf(linesOf(read(true)), linesOf(users));

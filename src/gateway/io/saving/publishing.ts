@@ -72,6 +72,7 @@ export class Publisher {
     await files.removeTemporary();
     const file = {
       path: files.temporary,
+      isPrivate: this.#places.isPrivate === true,
       spareBytes: await this.#spareBytes(),
       family: await files.family(),
     };

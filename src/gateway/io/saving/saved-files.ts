@@ -41,6 +41,8 @@ export interface Places {
   /** The server's own data folder, which has the file `saved`. */
   readonly home: string;
   readonly dir: string;
+  /** See `DumpFile.isPrivate`. */
+  readonly isPrivate?: boolean;
   readonly dbfilename: string;
   readonly appendfilename: string;
   readonly appenddirname: string;

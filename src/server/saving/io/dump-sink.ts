@@ -16,7 +16,7 @@ const FLUSH_BYTES = 16 << 20;
 
 /** After a failure, the caller must remove the file. */
 export async function openDumpSink(wanted: DumpFile): Promise<Sink> {
-  const file = await open(wanted.path, 'wx');
+  const file = await open(wanted.path, 'wx', wanted.isPrivate ? 0o600 : 0o666);
   let length = 0;
   let checked = 0;
   let flushed = 0;
