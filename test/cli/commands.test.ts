@@ -71,7 +71,7 @@ describe('status --watch', () => {
 
 describe('import', () => {
   const load = async (content: string, cluster = mapCluster(), ...options: readonly string[]) => {
-    const world = Object.assign(stringWorld(cluster), { wallMs: () => 1_000_000_000_000 });
+    const world = Object.assign(stringWorld(cluster), { wallMs: () => 2_000_000_000_000 });
     world.files.set('f', content);
     return { ...(await told(world, 'import', 'f', ...options)), table: cluster.table };
   };
@@ -165,12 +165,12 @@ describe('import', () => {
       },
     });
     const { err } = await load(
-      '{"key":"user:7","type":"hash","value":["name","Ada"],"encoding":"utf8","expiresAt":1000000000001}\n',
+      '{"key":"user:7","type":"hash","value":["name","Ada"],"encoding":"utf8","expiresAt":2000000000001}\n',
       cluster,
     );
     expect([err, asked]).to.deep.equal([
       ['1 stored'],
-      ['RESTORE user:7 1000000000001 ABSTTL REPLACE name Ada'],
+      ['RESTORE user:7 2000000000001 ABSTTL REPLACE name Ada'],
     ]);
   });
 
@@ -198,10 +198,10 @@ describe('import', () => {
       },
     });
     const content =
-      '{"key":"a","value":"1","expiresAt":999999999999}\n{"key":"b","value":"2","expiresAt":1000000000001}\n';
+      '{"key":"a","value":"1","expiresAt":1999999999999}\n{"key":"b","value":"2","expiresAt":2000000000001}\n';
     const { out } = await load(content, cluster, '--json');
     expect(JSON.parse(out)).to.deep.equal({ stored: 1, expired: 1, failed: 0, lines: 2 });
-    expect(asked).to.deep.equal(['SET b 2 PXAT 1000000000001']);
+    expect(asked).to.deep.equal(['SET b 2 PXAT 2000000000001']);
   });
 });
 

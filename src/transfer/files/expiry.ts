@@ -5,14 +5,14 @@
  */
 import { zonedTimeIn } from '../../common/io/zoned-time.ts';
 
-/** As seconds, these numbers are the years 2001 to 5138. As milliseconds, they ended in 1973. */
+/** As seconds, these numbers are the years 2001 to 5138. */
 const SECONDS = { min: 1e9, max: 1e11 };
 
-/** A date without separators, to the day or minute. As milliseconds, these ended in 1976. */
-const PACKED_DATE = /^20\d\d(0[1-9]|1[0-2])[0-3]\d(\d{4})?$/;
+/** Fewer milliseconds ended before 2002, so no key has them as its time. */
+const MS_MIN = 1e12;
 
-/** A date to the second. As a number, it is also a time after 2600, which an export may have. */
-const PACKED_SECOND = /^20\d\d(0[1-9]|1[0-2])[0-3]\d{7}$/;
+/** A date without separators, to the day, minute or second. */
+const PACKED_DATE = /^20\d\d(0[1-9]|1[0-2])[0-3]\d(\d{4}|\d{6})?$/;
 
 const FORMS = 'write milliseconds since 1970, or a time such as 2030-01-31T12:00:00Z';
 
@@ -24,14 +24,13 @@ export function expiryIn(given: unknown): number | string {
 
 function expiryInNumber(given: unknown): number | string {
   if (typeof given !== 'number' || given <= 0) return 'is not a time';
-  if (PACKED_DATE.test(`${given}`)) return 'could be a date or a number';
-  if (given < SECONDS.min) return 'could be a duration';
-  if (given < SECONDS.max) return 'seems to be in seconds';
+  if (given >= SECONDS.min && given < SECONDS.max) return 'seems to be in seconds';
+  if (given < MS_MIN) return 'could be a duration or a date';
   return Number.isSafeInteger(given) ? given : 'is too large, or has a fraction';
 }
 
 function expiryInText(text: string): number | string {
-  if (PACKED_SECOND.test(text)) return 'could be a date or a number';
+  if (PACKED_DATE.test(text)) return 'could be a date or a number';
   if (/^\d+(\.\d+)?$/.test(text)) return expiryInNumber(Number(text));
   const time = zonedTimeIn(text);
   if (time !== undefined && time > 0) return time;
