@@ -1,4 +1,7 @@
 /** Whether each planted bug still has its place in the code. Whether it is found is the hunt's business (`npm run planted`). */
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+
 import { expect } from 'chai';
 
 import { textOf } from '../support/source-tree.ts';
@@ -11,6 +14,17 @@ describe('planted bugs', () => {
       for (const [file, text] of planted(bug, textOf)) expect(text, file).to.not.equal(textOf(file));
     });
   }
+
+  // The hunt builds only a few bugs for each commit, so it may find a moved file much later.
+  it('import only files that exist', () => {
+    const imported = bugs.flatMap(({ edits }) =>
+      edits.flatMap(({ file, replace }) =>
+        [...replace.matchAll(/from '(\.[^']*)'/g)].map(([, path]) => join(dirname(file), path)),
+      ),
+    );
+    expect(imported).not.to.deep.equal([]);
+    expect(imported.filter((file) => !existsSync(file))).to.deep.equal([]);
+  });
 
   it('have names of their own', () => {
     const names = bugs.map(({ name }) => name);
