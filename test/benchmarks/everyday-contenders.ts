@@ -4,7 +4,6 @@ import { existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
-import { decodeStatus } from '../../src/common/message/admin.ts';
 import { HOST } from '../support/processes/cluster-processes.ts';
 import { freePort } from '../support/processes/free-port.ts';
 import { removeAll, startPiazzaServers } from '../support/processes/piazza-servers.ts';
@@ -73,10 +72,10 @@ async function startGateway(dist: string, partitions: string | undefined): Promi
     await program.ended;
     rmSync(dir, { recursive: true, force: true });
   };
-  const status = decodeStatus(
+  const status = JSON.parse(
     await toolOutput('redis-cli', ['-h', HOST, '-p', `${port}`, 'piazza', 'status']),
   );
-  return { host: HOST, port, partitions: status?.partitions, pids: [program.pid, ...slaves], stop };
+  return { host: HOST, port, partitions: status.partitions, pids: [program.pid, ...slaves], stop };
 }
 
 /** The master of three machines. */

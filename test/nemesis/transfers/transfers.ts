@@ -126,8 +126,15 @@ export class Transfers {
     let tried = 0;
     for (let due = performance.now() + everyMs; !this.#isOver; await pause(THINK_MS)) {
       if (performance.now() < due) continue;
-      tried += 1;
-      await check().catch((error: unknown) => failures.push(error));
+      const failure = await check().then(
+        () => undefined,
+        (error: unknown) => String(error),
+      );
+      // No dump can be tried before the archiver's first base backup, which the end of the run demands.
+      if (failure?.includes('no complete base backup') !== true) {
+        tried += 1;
+        if (failure !== undefined) failures.push(failure);
+      }
       due = performance.now() + everyMs;
     }
     const last = failures.length === 0 ? '' : `; the last failure: ${String(failures.at(-1))}`;

@@ -12,6 +12,7 @@ import { join } from 'node:path';
 
 import { Redis } from 'ioredis';
 
+import packageJson from '../../../package.json' with { type: 'json' };
 import {
   type ClusterState,
   decodeStatus,
@@ -206,7 +207,9 @@ export class ClusterProcesses {
     const isSecure = coordination.includes('--tls-cert');
     const place = `${HOST}:${this.ports.httpPort}/status`;
     const text = await pageAt(place, { isSecure, password, timeoutMs: STATUS_MS });
-    const status = decodeStatus(text);
+    // The status of an earlier release lacks fields that the present one requires.
+    const parsed = JSON.parse(text);
+    const status = parsed.coordination?.version === packageJson.version ? decodeStatus(text) : parsed;
     if (status === undefined) throw new Error(`this is no status: ${text}`);
     this.#lastStatus = summaryOf(status);
     return status;
