@@ -72,9 +72,7 @@ async function startGateway(dist: string, partitions: string | undefined): Promi
     await program.ended;
     rmSync(dir, { recursive: true, force: true });
   };
-  const status = JSON.parse(
-    await toolOutput('redis-cli', ['-h', HOST, '-p', `${port}`, 'piazza', 'status']),
-  );
+  const status = JSON.parse(await toolOutput('redis-cli', ['-h', HOST, '-p', `${port}`, 'piazza', 'status']));
   return { host: HOST, port, partitions: status.partitions, pids: [program.pid, ...slaves], stop };
 }
 

@@ -1,10 +1,9 @@
 /** Whether each planted bug still has its place in the code. Whether it is found is the hunt's business (`npm run planted`). */
-import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { textOf } from '../support/source-tree.ts';
+import { filesBelow, textOf } from '../support/source-tree.ts';
 import { plant, planted } from './bug.ts';
 import { bugs } from './bugs.ts';
 
@@ -23,7 +22,8 @@ describe('planted bugs', () => {
       ),
     );
     expect(imported).not.to.deep.equal([]);
-    expect(imported.filter((file) => !existsSync(file))).to.deep.equal([]);
+    const known = new Set(['src', 'test'].flatMap((folder) => filesBelow(folder, '.ts')));
+    expect(imported.filter((file) => !known.has(file))).to.deep.equal([]);
   });
 
   it('have names of their own', () => {
