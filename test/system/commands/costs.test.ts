@@ -22,9 +22,11 @@ const MEASURED_BATCHES = 10;
 /** Bytes for each command. */
 type Costs = Readonly<Record<'allocated' | 'logged' | 'sent', number>>;
 
-/** A cost may be this far above its figure. The figures are of Node 20, and Node 24 allocates up to 35 % more. */
+const NODE = Number.parseInt(process.versions.node, 10);
+
+/** A cost may be this far above its figure. The figures are of Node 20. Node 24 allocates up to 35 % more, and 26 up to 52 %. */
 const MARGINS: Costs = {
-  allocated: process.version.startsWith('v20.') ? 1.04 : 1.45,
+  allocated: NODE === 20 ? 1.04 : NODE < 26 ? 1.45 : 1.6,
   logged: 1.02,
   sent: 1.02,
 };
