@@ -28,7 +28,7 @@ export function resultsIn(reply: ConsoleReply): Results {
 
 export interface SchemaField {
   readonly name: string;
-  /** Such as TEXT or TAG. */
+  /** The field's type in the schema, such as TEXT or TAG. */
   readonly type: string;
 }
 

@@ -22,8 +22,9 @@ export class OwnSlaves {
   readonly #config: CoordinationConfig;
   readonly #log: Log;
   readonly #supervise: typeof superviseSlaves;
-  /** The slaves that had not been drained when this server started, and those of them that have been since. */
+  /** The slaves that had not been drained when this server started. */
   readonly #started: Child[] = [];
+  /** The ids of the started slaves that have been drained since. */
   readonly #drained = new Set<string>();
   #isStopping = false;
   #listed: ReadonlyMap<string, { readonly stage: string }> = new Map();
@@ -61,18 +62,20 @@ export class OwnSlaves {
   }
 
   /**
-   * A slave that leaves the view alive was drained. So it seems, too, if this server has missed the slave's death, but
-   * such a slave still runs, and joins again.
+   * Marks a slave as drained if it leaves the view alive. A forgotten slave whose death this server has missed looks the
+   * same, but it still runs, and loses the mark when it joins again.
    */
   follow({ slaves }: View): void {
     const before = this.#listed;
     this.#listed = slaves;
     // Some slaves drain whenever they stop, as with `--storage memory`.
     if (this.#isStopping) return;
+    const running = this.#slaves?.running() ?? [];
     for (const child of this.#started) {
+      const isListed = this.#listed.has(child.id);
       const wasAlive = (before.get(child.id)?.stage ?? 'dead') !== 'dead';
-      const isRunning = this.#slaves?.running().includes(child.id) === true;
-      if (this.#listed.has(child.id) ? isRunning : wasAlive) this.#mark(child, !this.#listed.has(child.id));
+      if (!isListed && wasAlive) this.#mark(child, true);
+      if (isListed && running.includes(child.id)) this.#mark(child, false);
     }
   }
 

@@ -81,7 +81,7 @@ async function watchProcess(): Promise<PromClient.Registry> {
 function addEarlierProcessorTime(register: PromClient.Registry): void {
   const { user, system } = process.cpuUsage();
   for (const [name, micros] of Object.entries({ cpu_user: user, cpu_system: system, cpu: user + system })) {
-    // These three default metrics are counters.
+    // The cast is safe: prom-client's default metrics of processor time are counters.
     const counter = register.getSingleMetric(`${PREFIX}process_${name}_seconds_total`) as PromClient.Counter;
     counter.inc(micros / 1e6);
   }
