@@ -242,13 +242,16 @@ describe('keys of several partitions at the gateway', function () {
 
   it('have their keyspace events, each once', async () => {
     const talk = connect();
-    await talk.say('PSUBSCRIBE __keyspace@0__:[ab]');
-    await run('MSET a 1 b 2', 'RENAME a b', 'APPEND a x', 'APPEND b x');
+    // These keys are new, since the events of the round that has deleted `a` and `b` may still be on their way.
+    const [a, b] = ['{a}heard', '{b}heard'];
+    await talk.say('PSUBSCRIBE __keyspace@0__:*heard');
+    await run(`MSET ${a} 1 ${b} 2`, `RENAME ${a} ${b}`, `APPEND ${a} x`, `APPEND ${b} x`);
     const eventsOf = (key: string): string[] =>
       talk.heard.filter((text) => text.includes(`__:${key} `)).map((text) => text.split(' ').at(-1));
-    await until('all are heard', () => ['a', 'b'].every((key) => eventsOf(key).includes('append')));
-    expect(eventsOf('a')).to.deep.equal(['set', 'rename_from', 'append']);
-    expect(eventsOf('b')).to.deep.equal(['set', 'rename_to', 'append']);
+    await until('all are heard', () => [a, b].every((key) => eventsOf(key).includes('append')));
+    expect(eventsOf(a)).to.deep.equal(['set', 'rename_from', 'append']);
+    expect(eventsOf(b)).to.deep.equal(['set', 'rename_to', 'append']);
+    await redis.del(a, b);
   });
 
   for (const read of ['MGET a b', 'SUNION a b', "EVAL return(redis.call('MGET','a','b')) 2 a b"])

@@ -34,8 +34,8 @@ interface Servers {
   readonly end: () => Promise<unknown>;
 }
 
-async function oneServer(): Promise<Servers> {
-  const servers = piazzaServers(1, TIME_LIMIT);
+async function oneServer(options: string[]): Promise<Servers> {
+  const servers = piazzaServers(1, options);
   const [server] = servers;
   server.prefix = smallMachine(512);
   await server.start();
@@ -44,10 +44,10 @@ async function oneServer(): Promise<Servers> {
 }
 
 /** Here a script without keys runs in the coordination server. */
-async function ring(): Promise<Servers> {
+async function ring(options: string[]): Promise<Servers> {
   const cluster = await ClusterProcesses.start({
     slaves: 2,
-    coordination: TIME_LIMIT,
+    coordination: options,
     prefix: smallMachine(512),
   });
   const programs = [cluster.coordination, ...cluster.ids.map((id) => cluster.slave(id))];
@@ -62,6 +62,7 @@ for (const [title, start, seeds] of [
     this.timeout(120_000);
     let servers: Servers | undefined;
     let client: Redis;
+    let options: string[] = [];
 
     /** The reply, or the text of the error. */
     const outcomeOf = ([name, ...args]: readonly string[]): Promise<unknown> =>
@@ -90,12 +91,12 @@ for (const [title, start, seeds] of [
     // The tests share their servers, as long as those live.
     beforeEach(async () => {
       if (servers !== undefined) return;
-      servers = await start();
+      servers = await start(options);
       client = new Redis({ host: servers.host, port: servers.port, retryStrategy: () => undefined });
     });
 
     async function stop(): Promise<void> {
-      client.disconnect();
+      client?.disconnect();
       await servers?.end();
       servers = undefined;
     }
@@ -156,13 +157,23 @@ for (const [title, start, seeds] of [
       });
     }
 
-    for (const seed of seeds)
-      survives(`end with a reply or an error, whatever they keep: seed ${seed}`, async () => {
-        const { text, commands, batch } = hoardOf(prng(seed));
-        const began = Date.now();
-        for (let at = 0; at < commands.length && Date.now() - began < HOARD_MS; at += batch)
-          for (const outcome of await Promise.all(commands.slice(at, at + batch).map(outcomeOf)))
-            if (typeof outcome === 'string')
-              expect(outcome, text).to.not.match(/Connection is closed|Error compiling|^UNCERTAIN|internal/);
+    // The tests above have the default time limit, which a slow machine does not reach before the limit of memory.
+    describe('with a short time limit', () => {
+      before(() => {
+        options = TIME_LIMIT;
+        return stop();
       });
+
+      for (const seed of seeds)
+        survives(`end with a reply or an error, whatever they keep: seed ${seed}`, async () => {
+          const { text, commands, batch } = hoardOf(prng(seed));
+          const began = Date.now();
+          for (let at = 0; at < commands.length && Date.now() - began < HOARD_MS; at += batch)
+            for (const outcome of await Promise.all(commands.slice(at, at + batch).map(outcomeOf)))
+              if (typeof outcome === 'string')
+                expect(outcome, text).to.not.match(
+                  /Connection is closed|Error compiling|^UNCERTAIN|internal/,
+                );
+        });
+    });
   });
