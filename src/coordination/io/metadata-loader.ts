@@ -7,6 +7,7 @@
  */
 import { resolve } from 'node:path';
 
+import { isLoopback } from '../../common/address.ts';
 import type { CoordinationConfig } from '../../common/config/schema.ts';
 import { listsOtherServers } from '../../common/config/voter-settings.ts';
 import type { Log } from '../../common/io/log.ts';
@@ -36,6 +37,10 @@ import { OwnFile } from '../settings/own-file.ts';
 import { editLeft, editOf } from '../settings/maxmemory.ts';
 import { ringText } from '../../common/text/phrase.ts';
 import { versionNewsOf } from '../settings/redis-version.ts';
+
+const PASSWORD_WITHOUT_SECRET =
+  'this cluster has a password, which protects nothing as long as other machines can pass for its servers: ' +
+  'give all servers the same --secret-file ("openssl rand -base64 32" makes a secret)';
 
 interface Options {
   readonly config: CoordinationConfig;
@@ -146,13 +151,17 @@ export class MetadataLoader {
   /**
    * The users in force here until there is a leader. Undefined for a new server without a password, since the cluster
    * that it joins may require a password. Also undefined for a mere gateway, whose metadata log nobody keeps current.
+   * Throws if other machines could get around the password.
    */
   firstUsers(metadata: ClusterMetadata): Users | undefined {
     const { config, directory } = this.#options;
     const before = declaredIn(metadata);
     const { all } = settled(before, this.declarations.all, nextVersionOf(metadata)) ?? before;
     if (![...all.values()].some(({ isOn }) => isOn)) this.#options.log.warn(NOBODY);
-    if (config.secretFile === undefined) return all;
+    if (config.secretFile === undefined) {
+      if (isOpen(all) || isLoopback(config.host)) return all;
+      throw new Error(PASSWORD_WITHOUT_SECRET);
+    }
     const isNewcomer = listsOtherServers(config) && clusterIn(directory.store) === undefined;
     return config.gatewayOnly === 'yes' || (isNewcomer && isOpen(all)) ? undefined : all;
   }

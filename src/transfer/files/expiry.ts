@@ -2,6 +2,7 @@
  * The expiry times in a file to import: milliseconds since 1970, as a number or as digits, or ISO 8601 with a zone.
  *
  * Invariant: a time that has a second plausible meaning is refused, since a wrong guess drops a key or keeps it for ever.
+ * Only far times as numbers are taken at their word, because an export writes whatever time a key has.
  */
 import { zonedTimeIn } from '../../common/io/zoned-time.ts';
 
@@ -10,6 +11,9 @@ const SECONDS = { min: 1e9, max: 1e11 };
 
 /** Fewer milliseconds ended before 2002, so no key has them as its time. */
 const MS_MIN = 1e12;
+
+/** As microseconds, these numbers are the year 2001 or later. */
+const MICROSECONDS_MIN = 1e15;
 
 /** A date without separators, to the day, minute or second. */
 const PACKED_DATE = /^20\d\d(0[1-9]|1[0-2])[0-3]\d(\d{4}|\d{6})?$/;
@@ -31,7 +35,8 @@ function expiryInNumber(given: unknown): number | string {
 
 function expiryInText(text: string): number | string {
   if (PACKED_DATE.test(text)) return 'could be a date or a number';
-  if (/^\d+(\.\d+)?$/.test(text)) return expiryInNumber(Number(text));
+  if (/^\d+(\.\d+)?$/.test(text))
+    return Number(text) < MICROSECONDS_MIN ? expiryInNumber(Number(text)) : 'seems to be in a finer unit';
   const time = zonedTimeIn(text);
   if (time !== undefined && time > 0) return time;
   const isLocal = [`${text}Z`, `${text}T00:00Z`].some((zoned) => zonedTimeIn(zoned) !== undefined);

@@ -68,6 +68,19 @@ describe('a ring on one machine', function () {
       expect(await askOnce(at, 'MGET a c d')).to.equal('*3 $1 2 $1 3 $1 2');
     });
 
+  it('counts the commands of rounds in INFO as in its metrics', async () => {
+    const program = run('piazza-server', '--port', '0', '--dir', join(dir, 'server'), '--partitions', '4');
+    const ready = await program.line('ready ');
+    const [port, httpPort] = [/ port=(\d+)/, /http-port=(\d+)/].map((name) => Number(name.exec(ready)[1]));
+    await until('written', async () => (await askOnce({ port }, 'MSET a 1 b 2 c 3')) === '+OK');
+    await askOnce({ port }, ...Array.from({ length: 200 }, (_, at) => `SET key${at} 1`));
+    const metrics = await (await fetch(`http://127.0.0.1:${httpPort}/metrics`)).text();
+    const counted = Number(/^piazza_commands_processed_total\S* (\d+)/m.exec(metrics)[1]);
+    const info = await askOnce({ port }, 'INFO stats');
+    expect(counted).to.be.at.least(200);
+    expect(Number(/total_commands_processed:(\d+)/.exec(info)[1])).to.be.within(counted, counted + 20);
+  });
+
   it('takes a file of users with no secret given', async () => {
     const file = join(dir, 'users.acl');
     writeFileSync(file, 'user default off\nuser app on >sesame ~* &* +@all\n', { mode: 0o600 });
@@ -91,6 +104,21 @@ describe('a ring on one machine', function () {
     expect(refused.tail).to.include('give default its password there');
     appendFileSync(file, 'user default on >sesame ~* &* +@all\n');
     expect(await askOnce(await start('coordination-server', ...args), 'GET a')).to.match(/^-NOAUTH/);
+  });
+
+  it('is not opened to other machines with a password and without a secret', async () => {
+    const at = await start('coordination-server', '--with-slaves', '1');
+    await until('set', async () => (await askOnce(at, 'CONFIG SET requirepass sesame')) === '+OK');
+    programs[0].signal('SIGTERM');
+    await programs[0].ended;
+    const args = ['--with-slaves', '1', '--host', '0.0.0.0', '--protected-mode', 'no'];
+    const refused = run('coordination-server', '--port', '0', '--dir', join(dir, 'server'), ...args);
+    expect((await refused.ended).status).to.equal(1);
+    expect(refused.tail).to.include('give all servers the same --secret-file');
+    writeFileSync(join(dir, 'secret'), 'a new secret of more than 32 characters', { mode: 0o600 });
+    const guarded = await start('coordination-server', ...args, '--secret-file', join(dir, 'secret'));
+    await until('written', async () => (await askOnce(guarded, 'AUTH sesame', 'SET a 1')) === '+OK');
+    expect(await askOnce(guarded, 'GET a')).to.match(/^-NOAUTH/);
   });
 
   it('leaves no secret if its start fails beside a server that has none', async () => {

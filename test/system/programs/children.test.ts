@@ -35,7 +35,7 @@ describe('supervised slaves', function () {
     await rm(dirParent, { recursive: true, force: true });
   });
 
-  function supervise(count: number, extraArgs: readonly string[] = [], isWanted = true): Slaves {
+  function supervise(count: number, extraArgs: readonly string[] = [], isWanted = () => true): Slaves {
     const family = superviseSlaves({
       children: ['s1', 's2']
         .slice(0, count)
@@ -54,7 +54,7 @@ describe('supervised slaves', function () {
         starts.push({ id, pid, port });
         wake();
       },
-      isWanted: () => isWanted,
+      isWanted,
       writeLine: (line) => lines.push(line),
       slaveMain: fileURLToPath(new URL('../../support/fakes/fake-slave.ts', import.meta.url)),
       stopTimeoutMs: 500,
@@ -96,9 +96,17 @@ describe('supervised slaves', function () {
   });
 
   it('do not come back once they have left', async () => {
-    const family = supervise(1, [], false);
+    const family = supervise(1, [], () => false);
     await until(() => starts.length === 1);
     process.kill(starts[0]?.pid ?? 0, 'SIGTERM');
+    await until(() => logged.some((line) => line.includes('has left the cluster and is not started again')));
+    expect(family.running()).to.deep.equal([]);
+  });
+
+  it('stay away when their drain is known only after their exit', async () => {
+    const family = supervise(1, [], () => !logged.some((line) => line.includes('is started again')));
+    await until(() => starts.length === 1);
+    process.kill(starts[0].pid, 'SIGTERM');
     await until(() => logged.some((line) => line.includes('has left the cluster and is not started again')));
     expect(family.running()).to.deep.equal([]);
   });

@@ -140,6 +140,7 @@ describe('a record', () => {
     '{"key":"k","value":"v","expiresAt":"01/02/2030"}': '"01/02/2030" is not a time in ISO 8601',
     '{"key":"k","value":"v","expiresAt":"2030-02-30T00:00Z"}': 'is not a time in ISO 8601',
     '{"key":"k","value":"v","expiresAt":"20300101120000"}': 'could be a date or a number',
+    '{"key":"k","value":"v","expiresAt":"1893456000000000"}': 'seems to be in a finer unit',
     '{"key":"k","value":"v","expiresAt":"3600"}': 'could be a duration',
     '{"key":"k","value":"v","expiresAt":3600}': 'could be a duration',
     '{"key":"k","value":"v","expiresAt":203001311200}': 'could be a duration or a date',

@@ -165,10 +165,12 @@ class ChildSupervisor {
       return;
     }
     const { log, restartAfterMs, isWanted = () => true } = this.#options;
-    if (!isWanted(this.id)) {
+    const staysAway = (): boolean => {
+      if (isWanted(this.id)) return false;
       log.info(`${this.id} has left the cluster and is not started again (${why})`);
-      return;
-    }
+      return true;
+    };
+    if (staysAway()) return;
     const verdict = afterDeath(this.#history, death);
     if (verdict.kind === 'give up') {
       log.error(
@@ -179,8 +181,9 @@ class ChildSupervisor {
     const afterMs = verdict.afterMs + restartAfterMs;
     log.warn(`${this.id} exited (${why}) and is started again in ${afterMs} ms`);
     this.#history = verdict.history;
+    // A server that lags behind the leader may learn of a drain only after the slave's exit.
     this.#restart = setTimeout(() => {
-      this.start();
+      if (!staysAway()) this.start();
     }, afterMs);
   }
 }

@@ -169,7 +169,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
 
   /** The number of commands of all kinds since the start. */
   get commandCount(): number {
-    return this.#commands;
+    return this.#commands + (this.#options.batchedCommands?.() ?? 0);
   }
 
   get nowMs(): number {
@@ -209,7 +209,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   }
 
   info(): readonly InfoSection[] {
-    const commands = this.#commands + this.stats.callsOfScripts;
+    const commands = this.commandCount + this.stats.callsOfScripts;
     return this.stats.counts.shown(this.#options.info(commands, dispatcherSections(this)));
   }
 

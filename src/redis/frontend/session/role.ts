@@ -139,6 +139,8 @@ export interface DispatcherOptions extends Pick<Stoppable, 'shutDown' | 'saving'
   readonly clock: Clock;
   /** The limits for batching concurrent writes (`common/commit-group.ts`). Defaults to the production limits. */
   readonly groupLimits?: CommitGroupLimits | undefined;
+  /** How many commands have run inside others, which the dispatcher sees as one command each. */
+  readonly batchedCommands?: () => number;
   /** Shared by all dispatchers of the process. */
   readonly accounts: Accounts;
   /** Shared by all dispatchers of the process. */
