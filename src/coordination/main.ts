@@ -5,7 +5,7 @@ import { tuneCollector } from '../common/io/garbage.ts';
 import { createLog } from '../common/io/log.ts';
 import { hideSecretArguments, runProgram } from '../common/io/process.ts';
 import { handoverMsOf } from './children/io/own-slaves.ts';
-import { startWithSecret } from './children/io/slave-folders.ts';
+import { startWithSecret, withEarlierSlaves } from './children/io/slave-folders.ts';
 import { startCoordinationServer } from './io/coordination-server.ts';
 import { refuseListedGateway } from './io/own-address.ts';
 
@@ -22,6 +22,8 @@ runProgram({
   stopMs: handoverMsOf(config),
   start: async (ending) => {
     refuseListedGateway(config);
-    return startWithSecret(config, (whole) => startCoordinationServer(whole, { log, ending }));
+    return startWithSecret(withEarlierSlaves(config, log), (whole) =>
+      startCoordinationServer(whole, { log, ending }),
+    );
   },
 });

@@ -69,7 +69,7 @@ export const lifetimeRows = (): readonly (readonly string[])[] => [
   ['changed by', 'unless it is saved, lasts'],
   [
     `\`ACL SETUSER\`, \`ACL DELUSER\`; \`CONFIG SET\` of ${listed('until-restarts')}`,
-    'until [every machine has restarted](security.md#users-in-files)',
+    'for ever with `npm start`; if files or options give them, until [every machine has restarted](security.md#users-in-files)',
   ],
   [`\`CONFIG SET\` of ${listed('until-edited')}`, 'until a server starts with that option edited'],
   ['any other `CONFIG SET`', 'until all servers are down together'],

@@ -24,6 +24,8 @@ const FLAPPING_DEATHS = 3;
 const NEW_CLUSTER =
   'If your keys are missing here, stop the clients, and see "a new cluster" in docs/emergencies.md';
 
+const IF_STUCK = 'If its process hangs, try kill -CONT, and then kill -9 and a new start';
+
 /** The events that say whether a slave is in the cluster. */
 const MEMBERSHIP = [
   'registered',
@@ -74,7 +76,7 @@ function missing(report: NamedReport, latest: ClusterEvent | undefined, seen: Ob
     level: 'error',
     check: 'machines',
     text: `${who} ${endText(last, seen)}${successor === undefined ? '' : `, and ${successor} took over`}`,
-    advice: `${diskAdvice(last)}${forcedAdvice(report, seen)}start ${nameOf(report)} again${hasEnded(last) ? '' : ', or mend its network'}${goneAdvice(report, seen)}`,
+    advice: `${diskAdvice(last)}${forcedAdvice(report, seen)}start ${nameOf(report)} again${hasEnded(last) ? '' : `, or mend its network. ${IF_STUCK}`}${goneAdvice(report, seen)}`,
     machine: report.machine,
   };
 }
@@ -161,7 +163,7 @@ function excluded(report: NamedReport, last: ClusterEvent | undefined, seen: Obs
     text: `${nameOf(report)} runs, but is not part of the cluster${why}`,
     advice: isUdp
       ? 'allow UDP in both directions between it and the ports of the coordination servers'
-      : 'read its log: it is refused, stuck, or cut off from the others',
+      : `read its log: it is refused, stuck, or cut off from the others. ${IF_STUCK}`,
     machine: report.machine,
   };
 }

@@ -4,6 +4,7 @@ import {
   chownSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   rmSync,
   statSync,
   writeFileSync,
@@ -119,6 +120,21 @@ describe('a ring on one machine', function () {
     const guarded = await start('coordination-server', ...args, '--secret-file', join(dir, 'secret'));
     await until('written', async () => (await askOnce(guarded, 'AUTH sesame', 'SET a 1')) === '+OK');
     expect(await askOnce(guarded, 'GET a')).to.match(/^-NOAUTH/);
+  });
+
+  it('starts the slaves of its last start that have not been drained', async () => {
+    const stop = async (program: Program): Promise<void> => {
+      program.signal('SIGTERM');
+      await program.ended;
+    };
+    await start('coordination-server', '--with-slaves', '3');
+    await programs[0].line('started s3');
+    await stop(programs[0]);
+    writeFileSync(join(dir, 's3.drained'), '');
+    await start('coordination-server', '--with-slaves', '1');
+    await programs[1].line('started s2');
+    await stop(programs[1]);
+    expect(readFileSync(join(dir, 'with-slaves'), 'utf8')).to.equal('2\n');
   });
 
   it('leaves no secret if its start fails beside a server that has none', async () => {

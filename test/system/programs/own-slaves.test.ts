@@ -38,7 +38,7 @@ describe('the slaves of a coordination server', () => {
 
   it('stay away once they have left the cluster alive', () => {
     see({ s1: 'alive', s2: 'draining' }, { s1: 'alive' });
-    expect(readdirSync(dir)).to.deep.equal(['s2.drained']);
+    expect(readdirSync(dir)).to.have.members(['s2.drained', 'with-slaves']);
     expect(open().count).to.equal(1);
   });
 

@@ -11,7 +11,7 @@ import { say } from '../../../common/io/process.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import type { View } from '../../../common/view.ts';
 import { childArguments } from './arguments.ts';
-import { childrenOf, drainedFileOf } from './slave-folders.ts';
+import { childrenOf, drainedFileOf, keepCount } from './slave-folders.ts';
 import { type Child, type Slaves, superviseSlaves } from './supervisor.ts';
 
 /** How long the slaves may take to hand their partitions to other machines when this server stops. */
@@ -49,6 +49,7 @@ export class OwnSlaves {
 
   start(peerPort: number): void {
     const config = this.#config;
+    keepCount(config);
     const own = { host: dialHost(config.host), port: peerPort };
     this.#slaves = this.#supervise({
       children: this.#started,

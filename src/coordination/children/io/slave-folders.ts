@@ -4,25 +4,62 @@
  *     s1/, s2/, …     the slaves' directories
  *     s1.id           the slave's id, if that is not `s1`; it survives a change of the machine's address
  *     s1.drained      marks a slave that has left the cluster, and is not started again
+ *     with-slaves     the number of slaves at the last start
  *     local-secret    see `common/io/local-secret.ts`
  */
 import { randomInt } from 'node:crypto';
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 
 import { PORT_MAX } from '../../../common/address.ts';
+import { childrenSettings } from '../../../common/config/children-settings.ts';
 import { makesLocalSecret, slavePortsOf } from '../../../common/config/relations.ts';
 import type { CoordinationConfig } from '../../../common/config/schema.ts';
 import { listsOtherServers } from '../../../common/config/voter-settings.ts';
-import { kept } from '../../../common/io/kept-file.ts';
+import { keep, kept } from '../../../common/io/kept-file.ts';
 import { localSecretOf, makeSecret, withLocalSecret } from '../../../common/io/local-secret.ts';
+import type { Log } from '../../../common/io/log.ts';
 import { uniqueNameOf } from '../../../common/io/slave-names.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import { makeDirectory } from '../../../storage/io/node-files.ts';
 import { advertisedHostOf } from './arguments.ts';
 import type { Child } from './supervisor.ts';
 
-export const drainedFileOf = ({ dir }: Child): string => `${dir}.drained`;
+export const drainedFileOf = ({ dir }: Pick<Child, 'dir'>): string => `${dir}.drained`;
+
+const folderOf = (index: number): string => `s${index + 1}`;
+
+const countFileIn = (parent: string): string => join(parent, 'with-slaves');
+
+function countIn(parent: string): number {
+  const file = countFileIn(parent);
+  const count = existsSync(file) ? Number(readFileSync(file, 'utf8')) : 0;
+  if (Number.isInteger(count) && count <= childrenSettings.withSlaves.max) return count;
+  throw new Error(`${file} does not hold a number of slaves`);
+}
+
+/** Raises `--with-slaves` so that it covers the undrained slaves of the last start, whose keys would be missing. */
+export function withEarlierSlaves(config: CoordinationConfig, log: Log): CoordinationConfig {
+  if (config.withSlaves === 0) return config;
+  return besideDir(config, (parent) => {
+    let count = countIn(parent);
+    while (count > 0 && existsSync(drainedFileOf({ dir: join(parent, folderOf(count - 1)) }))) count -= 1;
+    if (count <= config.withSlaves) return config;
+    log.warn(
+      `--with-slaves is ${count}, as at the last start: to lower it, drain the last slaves, or delete ${countFileIn(parent)} if they run by themselves`,
+    );
+    return { ...config, withSlaves: count };
+  });
+}
+
+/** Notes the number of slaves for `withEarlierSlaves`, before they start. */
+export function keepCount(config: CoordinationConfig): void {
+  if (config.withSlaves === 0) return;
+  besideDir(config, (parent) => {
+    // An unchanged number is not written, so that a server can start on a full disk.
+    if (countIn(parent) !== config.withSlaves) keep(countFileIn(parent), `${config.withSlaves}`);
+  });
+}
 
 /**
  * Starts a server with the local secret, which is made first if the server needs one. A failed start leaves no new
@@ -47,7 +84,7 @@ export async function startWithSecret<Server>(
 export const childrenOf = (config: CoordinationConfig): readonly Child[] =>
   slavePortsOf(config).map((port, index) =>
     besideDir(config, (parent) => {
-      const folder = `s${index + 1}`;
+      const folder = folderOf(index);
       const dir = join(parent, folder);
       const idFile = `${dir}.id`;
       // Every machine runs the same command, so new slaves are named by their addresses. No slave is ever renamed.
