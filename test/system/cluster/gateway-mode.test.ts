@@ -131,9 +131,13 @@ describe('a ring on one machine', function () {
     await programs[0].line('started s3');
     await stop(programs[0]);
     writeFileSync(join(dir, 's3.drained'), '');
+    const fewer = ['--with-slaves', '1', '--slave-ports', `${await freePort()}`];
+    const refused = run('coordination-server', '--port', '0', '--dir', join(dir, 'server'), ...fewer);
+    expect((await refused.ended).status).to.equal(1);
+    expect(refused.tail).to.include('one port for each slave of --with-slaves 2');
     await start('coordination-server', '--with-slaves', '1');
-    await programs[1].line('started s2');
-    await stop(programs[1]);
+    await programs[2].line('started s2');
+    await stop(programs[2]);
     expect(readFileSync(join(dir, 'with-slaves'), 'utf8')).to.equal('2\n');
   });
 

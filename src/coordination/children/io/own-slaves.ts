@@ -49,7 +49,7 @@ export class OwnSlaves {
 
   start(peerPort: number): void {
     const config = this.#config;
-    keepCount(config);
+    keepCount(config, this.#log);
     const own = { host: dialHost(config.host), port: peerPort };
     this.#slaves = this.#supervise({
       children: this.#started,

@@ -13,7 +13,7 @@ import { dirname, join, resolve } from 'node:path';
 
 import { PORT_MAX } from '../../../common/address.ts';
 import { childrenSettings } from '../../../common/config/children-settings.ts';
-import { makesLocalSecret, slavePortsOf } from '../../../common/config/relations.ts';
+import { coordinationFindings, makesLocalSecret, slavePortsOf } from '../../../common/config/relations.ts';
 import type { CoordinationConfig } from '../../../common/config/schema.ts';
 import { listsOtherServers } from '../../../common/config/voter-settings.ts';
 import { keep, kept } from '../../../common/io/kept-file.ts';
@@ -29,36 +29,42 @@ export const drainedFileOf = ({ dir }: Pick<Child, 'dir'>): string => `${dir}.dr
 
 const folderOf = (index: number): string => `s${index + 1}`;
 
-const countFileIn = (parent: string): string => join(parent, 'with-slaves');
+const parentOf = ({ dir }: CoordinationConfig): string => dirname(resolve(dir));
 
-function countIn(parent: string): number {
-  const file = countFileIn(parent);
+const countFileOf = (config: CoordinationConfig): string => join(parentOf(config), 'with-slaves');
+
+function countBeside(config: CoordinationConfig): number {
+  const file = countFileOf(config);
   const count = existsSync(file) ? Number(readFileSync(file, 'utf8')) : 0;
   if (Number.isInteger(count) && count <= childrenSettings.withSlaves.max) return count;
-  throw new Error(`${file} does not hold a number of slaves`);
+  throw new Error(`${file} does not hold a number of slaves: delete it, and give --with-slaves`);
 }
 
 /** Raises `--with-slaves` so that it covers the undrained slaves of the last start, whose keys would be missing. */
 export function withEarlierSlaves(config: CoordinationConfig, log: Log): CoordinationConfig {
   if (config.withSlaves === 0) return config;
-  return besideDir(config, (parent) => {
-    let count = countIn(parent);
-    while (count > 0 && existsSync(drainedFileOf({ dir: join(parent, folderOf(count - 1)) }))) count -= 1;
-    if (count <= config.withSlaves) return config;
-    log.warn(
-      `--with-slaves is ${count}, as at the last start: to lower it, drain the last slaves, or delete ${countFileIn(parent)} if they run by themselves`,
-    );
-    return { ...config, withSlaves: count };
-  });
+  let count = countBeside(config);
+  while (count > 0 && existsSync(drainedFileOf({ dir: join(parentOf(config), folderOf(count - 1)) })))
+    count -= 1;
+  if (count <= config.withSlaves) return config;
+  const raised = { ...config, withSlaves: count };
+  const news = `--with-slaves is ${count}, as at the last start: to lower it, drain the last slaves, or delete ${countFileOf(config)} if they run by themselves`;
+  const { complaints } = coordinationFindings(raised);
+  if (complaints.length > 0) throw new Error([...complaints, news].join('. '));
+  log.warn(news);
+  return raised;
 }
 
-/** Notes the number of slaves for `withEarlierSlaves`, before they start. */
-export function keepCount(config: CoordinationConfig): void {
+/** Notes the number of slaves for `withEarlierSlaves`. The slaves can start without that, as on a full disk. */
+export function keepCount(config: CoordinationConfig, log: Log): void {
   if (config.withSlaves === 0) return;
-  besideDir(config, (parent) => {
-    // An unchanged number is not written, so that a server can start on a full disk.
-    if (countIn(parent) !== config.withSlaves) keep(countFileIn(parent), `${config.withSlaves}`);
-  });
+  try {
+    keep(countFileOf(config), `${config.withSlaves}`);
+  } catch (error) {
+    log.warn(
+      `cannot write ${countFileOf(config)}, so give --with-slaves at every start: ${messageOf(error)}`,
+    );
+  }
 }
 
 /**
@@ -102,8 +108,8 @@ function newIdOf(config: CoordinationConfig, port: number): string {
   );
 }
 
-function besideDir<Result>({ dir }: CoordinationConfig, use: (parent: string) => Result): Result {
-  const parent = dirname(resolve(dir));
+function besideDir<Result>(config: CoordinationConfig, use: (parent: string) => Result): Result {
+  const parent = parentOf(config);
   try {
     makeDirectory(parent, 0o700);
     return use(parent);
