@@ -8,6 +8,7 @@ import { faintTexts } from '../support/faint-texts.ts';
 import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
 import { pause } from '../support/processes/program.ts';
 import { hasTool } from '../support/processes/tools.ts';
+import { slideTo } from './timeline.ts';
 
 const KEYS = 300;
 
@@ -147,12 +148,7 @@ describe('the dashboard', function () {
     await page.getByRole('button', { name: 'Back to live' }).click();
     expect(await stateOf('s3')).to.equal('dead');
     const time = page.getByRole('slider', { name: 'Time' });
-    // The timeline moves on, so the place is computed in the same task that sets the handle.
-    await time.evaluate((slider: HTMLInputElement, at) => {
-      const [span, step] = [Number(slider.max), Number(slider.step)];
-      slider.valueAsNumber = step * Math.floor((span - (Date.now() - at)) / step);
-      slider.dispatchEvent(new Event('input'));
-    }, aliveAt);
+    await slideTo(time, aliveAt);
     expect(await stateOf('s3'), 'before the kill').to.equal(`${HOST}:${cluster.location('s3').port}`);
     await time.press('End');
     expect(await stateOf('s3')).to.equal('dead');

@@ -13,14 +13,10 @@ import { attempt } from '../simulation/trial.ts';
 import { CHROMIUM, openBrowser, openPage } from '../support/browser.ts';
 import { serveFolder } from '../support/folder-server.ts';
 import { hasTool } from '../support/processes/tools.ts';
-import { PAGES, serveWorldWith } from './planted.ts';
+import { BREAKING, BUG, PAGES, serveWorldWith } from './planted.ts';
 
 /** This seed draws a small cluster with few clients and many faults. */
 const SEED = 59;
-
-/** Without this rule, this world breaks an invariant within nine simulated seconds. */
-const BUG = 'shrinks-without-waiting';
-const BREAKING = 'seed=14&replication=successor&servers=1&slaves=4&partitions=8&kinds=pause,cut-off';
 
 /** Runs in the page: the texts in the ring's middle that have a corner on a painted part of the ring. */
 function textsOnRing(): readonly (string | null)[] {

@@ -1,7 +1,7 @@
 /**
  * `npm run pictures`: takes the pictures for the docs, of three machines, and of a ring in which a slave is killed.
  *
- * A replay stands still at any moment, so the half second after a death can be taken, too.
+ * A replay stands still at any moment, so the seconds after a death can be taken, too.
  */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,7 +16,8 @@ import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.t
 import { removeAll, startPiazzaServers } from '../support/processes/piazza-servers.ts';
 import { pause } from '../support/processes/program.ts';
 import { DataPage } from './data-page.ts';
-import { PAGES, serveWorldWith } from './planted.ts';
+import { BREAKING, BUG, PAGES, serveWorldWith } from './planted.ts';
+import { slideTo } from './timeline.ts';
 
 const FOLDER = 'docs/pictures';
 const SIZE = { width: 1_280, height: 800 };
@@ -45,14 +46,9 @@ async function fill(gateway: Redis): Promise<NodeJS.Timeout> {
   }, 20);
 }
 
-/** Stands still so long after the death. */
-async function showAfter(page: Page, ms: number): Promise<void> {
-  const time = page.getByRole('slider', { name: 'Time' });
-  await page.getByRole('button', { name: 'Replay' }).first().click();
-  await page.getByRole('button', { name: 'Back to live' }).waitFor();
-  // A replay begins a second before the death.
-  const now = Number(await time.inputValue());
-  await time.fill(`${50 * Math.round((now + 1_000 + ms) / 50)}`);
+/** Stands still at this time. */
+async function showAt(page: Page, atMs: number): Promise<void> {
+  await slideTo(page.getByRole('slider', { name: 'Time' }), atMs);
   // Columns walk to their places.
   await pause(2_000);
 }
@@ -65,12 +61,11 @@ async function ofCluster(browser: Browser): Promise<void> {
     const address = `http://${HOST}:${cluster.ports.httpPort}/`;
     const { page } = await openPage(browser, address, { viewport: SIZE });
     await pause(20_000);
+    const killedAt = Date.now();
     await cluster.kill('s3');
     await page.locator('article', { hasText: 'All replicas restored' }).waitFor();
     await pause(2_000);
-    await showAfter(page, 150);
-    await take(page, 'unavailable');
-    await showAfter(page, 1_300);
+    await showAt(page, killedAt + 2_800);
     await take(page, 'healing');
     clearInterval(load);
   } finally {
@@ -126,10 +121,10 @@ async function fillShop(redis: Redis): Promise<void> {
 /** A run that breaks an invariant, because a rule of the protocol was left out. */
 async function ofLaboratory(browser: Browser): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'piazza-lab-'));
-  const server = await serveWorldWith('shrinks-without-waiting', folder);
+  const server = await serveWorldWith(BUG, folder);
   const address = `http://${HOST}:${server.port}/lab.html`;
   try {
-    const { page } = await openPage(browser, `${address}#seed=6&faults&find`, { viewport: SIZE });
+    const { page } = await openPage(browser, `${address}#${BREAKING}&faults&find`, { viewport: SIZE });
     const [, seconds] = /^Broken at (\d+\.\d+) s/.exec(await page.getByRole('alert').innerText()) ?? [];
     await page.getByRole('slider').fill(`${Math.floor(Number(seconds) * 1_000)}`);
     await pause(1_500);

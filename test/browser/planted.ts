@@ -13,6 +13,10 @@ import { serveFolder } from '../support/folder-server.ts';
 /** Where `npm run build` puts the pages. */
 export const PAGES = 'dist/dashboard';
 
+/** Without this rule, this world breaks an invariant within nine simulated seconds. */
+export const BUG = 'shrinks-without-waiting';
+export const BREAKING = 'seed=14&replication=successor&servers=1&slaves=4&partitions=8&kinds=pause,cut-off';
+
 /** Builds its world into this folder, and serves it from there with the usual page. */
 export async function serveWorldWith(name: string, folder: string): Promise<Bound> {
   const bug = bugs.find((one) => one.name === name);

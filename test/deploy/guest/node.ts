@@ -93,8 +93,11 @@ export async function startNode(guest: Guest): Promise<Nodes> {
     ${writing('/etc/kubeconfig', await kubectl('config view --flatten'))}
     systemctl restart containerd
     systemd-run --unit kubelet kubelet --kubeconfig /etc/kubeconfig --config /etc/kubelet.json --node-labels ${ZONE}=a
+    # kube-proxy sets this module's parameters, and does not load it.
+    modprobe nf_conntrack
     systemd-run --unit kube-proxy kube-proxy --kubeconfig /etc/kubeconfig --cluster-cidr ${PODS} --conntrack-max-per-core 0`);
   await slowly('a node that is ready', async () => / Ready /.test(await kubectl('get nodes')), WAIT_MS_MAX);
+  await guest.sh('systemctl is-active kube-proxy');
   say('the node is ready');
   return {
     stops: watchStops(),
