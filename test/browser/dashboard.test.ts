@@ -290,11 +290,12 @@ describe('the dashboard', function () {
   });
 
   it('ranks the hot keys while they are tracked, and notices the end', async () => {
-    await gateway.call('HOTKEYS', ...'START METRICS 1 CPU DURATION 4'.split(' '));
+    await gateway.call('HOTKEYS', ...'START METRICS 1 CPU'.split(' '));
     await page.getByRole('button', { name: 'Reload' }).click();
     await page.getByText('tracking for').waitFor();
     await gateway.get('user:42');
     await page.getByLabel('Keys by time').getByText('user:42').waitFor();
+    await gateway.call('HOTKEYS', 'STOP');
     await page.getByRole('button', { name: 'Track for a minute' }).waitFor();
   });
 

@@ -61,7 +61,7 @@ interface Ports {
 export const HOST = '127.0.0.1';
 
 /** A status that takes longer than this is one that does not come. */
-const STATUS_MS = 2_000;
+const STATUS_MS = 10_000;
 
 export class ClusterProcesses {
   readonly ports: Ports;

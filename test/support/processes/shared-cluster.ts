@@ -7,12 +7,7 @@ import { Redis } from 'ioredis';
 import { after, before } from 'mocha';
 
 import { ClusterProcesses, HOST } from './cluster-processes.ts';
-
-/**
- * Promises that outlast the stalls of a machine on which clients, servers and tests share two processors: a slave whose
- * promises have run out refuses, and not every client asks again.
- */
-export const PATIENT = ['--window', '3000', '--promise', '2500'];
+import { PATIENT } from './patient.ts';
 
 let started: Promise<ClusterProcesses> | undefined;
 

@@ -4,7 +4,7 @@
  * One client sets 16 keys in turn to a rising number, and awaits each reply. So at any instant their values fall at most
  * once, by one. Other clients move amounts between accounts, whose sum stays 0.
  */
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
@@ -13,6 +13,7 @@ import { Redis } from 'ioredis';
 import { recordsIn } from '../../redis/rdb/dump-bytes.ts';
 import { archiveOutput, runArchive, startArchiver, untilArchived } from '../../support/archive/programs.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { PATIENT } from '../../support/processes/patient.ts';
 import { Program, programFile, until } from '../../support/processes/program.ts';
 import { toolOutput } from '../../support/processes/tools.ts';
 
@@ -93,7 +94,7 @@ describe('a copy of a ring is of one instant', function () {
   }
 
   before(async () => {
-    cluster = await ClusterProcesses.start({ slaves: 3, coordination: ['--partitions', '32'] });
+    cluster = await ClusterProcesses.start({ slaves: 3, coordination: ['--partitions', '32', ...PATIENT] });
     address = `${HOST}:${cluster.ports.port}`;
     redis = new Redis(address);
     await redis.mset(ACCOUNTS.flatMap((name) => [name, 0]));
@@ -171,9 +172,7 @@ describe('a copy of a ring is of one instant', function () {
       at('joined'),
       '--rate=1048576',
     ]);
-    await until('it has begun', () => existsSync(at('joined.tmp')));
-    const begunAt = Date.now();
-    await until('it has its cut, and reads for seconds', () => Date.now() > begunAt + 2_000);
+    await until('it has its cut, and has written keys', () => statSync(at('joined.tmp')).size > 0);
     backup.signal('SIGSTOP');
     const most = writers.number + 1;
     await cluster.addSlave();

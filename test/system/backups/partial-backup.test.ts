@@ -9,6 +9,7 @@ import { key } from '../../../src/common/ids.ts';
 import { partitionOf, slotOf } from '../../../src/common/slot.ts';
 import { recordsIn } from '../../redis/rdb/dump-bytes.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { PATIENT } from '../../support/processes/patient.ts';
 import { programFile } from '../../support/processes/program.ts';
 import { runTool } from '../../support/processes/tools.ts';
 
@@ -20,7 +21,7 @@ describe('a backup of a ring with lost partitions', function () {
   let cluster: ClusterProcesses;
 
   before(async () => {
-    const coordination = ['--partitions', '4', '--replicas', '1'];
+    const coordination = ['--partitions', '4', '--replicas', '1', ...PATIENT];
     cluster = await ClusterProcesses.start({ slaves: 2, coordination });
   });
 

@@ -9,7 +9,7 @@ import { expect } from 'chai';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { PATIENCE_MS, until } from '../../support/processes/program.ts';
 import { type RealRedis, startRedis } from '../../support/processes/real-redis.ts';
-import { PATIENT } from '../../support/processes/shared-cluster.ts';
+import { PATIENT } from '../../support/processes/patient.ts';
 import { hasTool } from '../../support/processes/tools.ts';
 
 /** Each line is said on one connection, at once. */

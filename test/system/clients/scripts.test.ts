@@ -12,7 +12,7 @@ import { lock } from 'simple-redis-mutex';
 
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { until } from '../../support/processes/program.ts';
-import { PATIENT } from '../../support/processes/shared-cluster.ts';
+import { PATIENT } from '../../support/processes/patient.ts';
 import { toolOutput } from '../../support/processes/tools.ts';
 
 const WORKERS = 8;

@@ -8,7 +8,7 @@ import { Redis } from 'ioredis';
 
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { programFile, until } from '../../support/processes/program.ts';
-import { PATIENT } from '../../support/processes/shared-cluster.ts';
+import { PATIENT } from '../../support/processes/patient.ts';
 import { runTool, type ToolEnd } from '../../support/processes/tools.ts';
 
 const DATABASES = [0, 1, 15, 4_095];

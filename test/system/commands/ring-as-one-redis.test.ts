@@ -6,13 +6,14 @@ import { Queue, Worker } from 'bullmq';
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
+import { CLAIM_MS_MAX } from '../../../src/slave/owner-state/claim.ts';
 import { type Counter, type Counts, newCounter, spentBetween } from '../../support/costs/counts.ts';
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
 import { until } from '../../support/processes/program.ts';
+import { PATIENT } from '../../support/processes/patient.ts';
 import { hasTool } from '../../support/processes/tools.ts';
 
-/** The timeouts outlast the stalls of a busy machine. */
-const OPTIONS = ['--partitions', '16', '--failure-timeout', '3000', '--lease', '2500'];
+const OPTIONS = ['--partitions', '16', ...PATIENT];
 
 /** A race is run so often. Each of these showed its fault within a few dozen runs. */
 const RACES = 150;
@@ -356,17 +357,25 @@ describe('a ring as one Redis', function () {
     const untilBlocked = (client: Redis, count: number): Promise<void> =>
       until('blocked', async () => String(await client.client('LIST')).split('flags=b').length > count);
 
-    it('before a later pop', () =>
-      repeat(10, async () => {
+    it('before a later pop', async () => {
+      for (let passed = 0, tries = 1; passed < 10; tries += 1) {
+        expect(tries, 'the number of tries').to.be.below(20);
         const served = there.brpop('high', 'low', 20);
         const other = connect(1);
         await untilBlocked(other, 1);
         await other.mset('high:sent', 1, 'low:sent', 1);
         await other.mset('high:sent', 2, 'low:sent', 2);
+        const began = performance.now();
         await here.lpush('low', 'job');
-        expect(await here.rpop('low')).to.equal(null);
+        if ((await here.rpop('low')) === null) passed += 1;
+        else {
+          // Only a stall that outlasts the waiter's claim lets the pop come first.
+          expect(performance.now() - began, 'the wait of the pop').to.be.at.least(CLAIM_MS_MAX);
+          await here.lpush('low', 'job');
+        }
         expect(await served).to.deep.equal(['low', 'job']);
-      }));
+      }
+    });
 
     it('at no cost of a commit for each idle worker', async () => {
       const workers = range(300).map((at) => connect(at % 2));

@@ -7,7 +7,7 @@ import { Cluster, Redis } from 'ioredis';
 import { CLAIM_MS_MAX } from '../../../src/slave/owner-state/claim.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { pause, until } from '../../support/processes/program.ts';
-import { PATIENT } from '../../support/processes/shared-cluster.ts';
+import { PATIENT } from '../../support/processes/patient.ts';
 
 const WORKERS = 20;
 const JOBS = 400;

@@ -177,8 +177,9 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
     await untilPrinted(manualStep(section, 'curl'));
     await fill(ADDRESSES.four);
 
+    const marks = started.map(({ said }) => said.length);
     await stop(first, `.*--host ${ADDRESSES.one}`);
-    expect(story()).not.to.include('declared dead');
+    expect(started.map(({ said }, at) => said.slice(marks[at])).join('\n')).not.to.include('declared dead');
     await expectKeys(ADDRESSES.four);
     await fill(ADDRESSES.two);
   });

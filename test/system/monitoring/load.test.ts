@@ -4,6 +4,7 @@ import { Redis } from 'ioredis';
 
 import { processReportsOf } from '../../../src/common/message/process-reports.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { PATIENT } from '../../support/processes/patient.ts';
 import { pause, programFile, until } from '../../support/processes/program.ts';
 import { runTool } from '../../support/processes/tools.ts';
 
@@ -44,7 +45,7 @@ describe('a ring under load', function () {
   before(async () => {
     cluster = await ClusterProcesses.start({
       slaves: 3,
-      coordination: ['--partitions', '8'],
+      coordination: ['--partitions', '8', ...PATIENT],
       slave: ['--durability', 'os'],
     });
     redis = new Redis(cluster.ports.port, HOST);
@@ -64,7 +65,7 @@ describe('a ring under load', function () {
     );
     const slave = new Redis(cluster.location(JSON.parse(`${direct}`).owner).port, HOST);
     const reading = setInterval(() => void slave.get('direct'), 20);
-    const { status, out, err } = await client('hotkeys', '--seconds', '1');
+    const { status, out, err } = await client('hotkeys', '--seconds', '3');
     clearInterval(reading);
     await slave.quit();
     expect([status, err]).to.deep.equal([0, '']);

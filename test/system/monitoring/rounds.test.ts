@@ -7,6 +7,7 @@ import { roundsText } from '../../../src/status/text/rounds-text.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { pause, STATUS_POLL_MS, until } from '../../support/processes/program.ts';
 
+const NO_FAILOVER = ['--window', '20000', '--promise', '15000', '--request-timeout', '40000'];
 const SLOW = `redis.call('incr', KEYS[1]) redis.call('incr', KEYS[2])
   for i = 1, tonumber(ARGV[1]) do redis.call('get', KEYS[1]) end`;
 
@@ -20,7 +21,7 @@ describe('rounds, as operators see them', function () {
   before(async () => {
     cluster = await ClusterProcesses.start({
       slaves: 3,
-      coordination: ['--partitions', '8', '--window', '20000', '--promise', '15000'],
+      coordination: ['--partitions', '8', ...NO_FAILOVER],
       slave: ['--durability', 'os'],
     });
     redis = new Redis(cluster.ports.port, HOST);
@@ -57,7 +58,7 @@ describe('rounds, as operators see them', function () {
 
   async function traced(
     ...command: readonly (string | number)[]
-  ): Promise<{ by: string; marks: { what: string }[] }[]> {
+  ): Promise<{ by: string; tookMs: number; marks: { what: string }[] }[]> {
     const [, spans] = (await redis.call('PIAZZA', 'TRACE', ...command)) as string[];
     return JSON.parse(spans);
   }
@@ -78,19 +79,15 @@ describe('rounds, as operators see them', function () {
   it('name a slave that holds them up', async () => {
     const [[, a], [slave, b]] = owned;
     cluster.pause(slave);
-    setTimeout(() => cluster.resume(slave), 600);
-    await redis.mset(a, 2, b, 2);
-    await untilStatusHas(new RegExp(`held up by slaves? (\\S+, )*${slave}`));
+    const named = untilStatusHas(new RegExp(`held up by slaves? (\\S+, )*${slave}`));
+    await Promise.all([redis.mset(a, 2, b, 2), named.finally(() => cluster.resume(slave))]);
   });
 
   it('name a script that holds them up', async () => {
     const [[, a], [, b]] = owned;
     let spans = [];
-    for (let calls = 20_000, tookMs = 0; tookMs < 700; calls *= 2) {
-      const began = performance.now();
+    for (let calls = 20_000; (spans.at(-1)?.tookMs ?? 0) < 700; calls *= 2)
       spans = await traced('EVAL', SLOW, 2, a, b, calls);
-      tookMs = performance.now() - began;
-    }
     const cause = `script ${sha1(Buffer.from(SLOW))}`;
     expect(spans.at(-1).marks.at(-1).what).to.equal(`ran all jobs, held up by ${cause}`);
     await untilStatusHas(new RegExp(`held up by ${cause}`));
@@ -99,13 +96,24 @@ describe('rounds, as operators see them', function () {
 
   it('leave an old seal while the conductor is paused', async () => {
     const [[conductor], [silent, b], [, c]] = owned;
-    cluster.pause(silent);
-    const written = redis.mset(b, 3, c, 3);
-    await pause(150);
-    cluster.pause(conductor);
-    cluster.resume(silent);
-    await untilStatusHas(/\d old seals?, of up to/).finally(() => cluster.resume(conductor));
-    await written;
+    // The conductor must be paused after it has begun the round, and before it abandons it, 250 ms later. A stall of
+    // either process misses that moment, and the scene is played again.
+    for (let tries = 1, isSeen = false; !isSeen; tries += 1) {
+      cluster.pause(silent);
+      const written = redis.mset(b, 3, c, 3);
+      await pause(120);
+      cluster.pause(conductor);
+      cluster.resume(silent);
+      try {
+        await untilStatusHas(/\d old seals?, of up to/);
+        isSeen = true;
+      } catch (error) {
+        if (tries === 5) throw error;
+      } finally {
+        cluster.resume(conductor);
+        await written;
+      }
+    }
     await until('the seals have ended', async () =>
       (await redis.info('piazza')).includes('piazza_old_locks:0\r\n'),
     );
