@@ -96,8 +96,8 @@ describe('rounds, as operators see them', function () {
 
   it('leave an old seal while the conductor is paused', async () => {
     const [[conductor], [silent, b], [, c]] = owned;
-    // The conductor must be paused after it has begun the round, and before it abandons it, 250 ms later. A stall of
-    // either process misses that moment, and the scene is played again.
+    // The conductor must be paused after it has begun the round, and before it abandons it, as early as 250 ms
+    // later. A stall of either process misses that moment, and the scene is played again.
     for (let tries = 1, isSeen = false; !isSeen; tries += 1) {
       cluster.pause(silent);
       const written = redis.mset(b, 3, c, 3);
