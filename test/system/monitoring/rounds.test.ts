@@ -85,12 +85,20 @@ describe('rounds, as operators see them', function () {
 
   it('name a script that holds them up', async () => {
     const [[, a], [, b]] = owned;
-    let spans = [];
-    for (let calls = 20_000; (spans.at(-1)?.tookMs ?? 0) < 700; calls *= 2)
-      spans = await traced('EVAL', SLOW, 2, a, b, calls);
     const cause = `script ${sha1(Buffer.from(SLOW))}`;
-    expect(spans.at(-1).marks.at(-1).what).to.equal(`ran all jobs, held up by ${cause}`);
-    await untilStatusHas(new RegExp(`held up by ${cause}`));
+    let [calls, text] = [10_000, ''];
+    let span = { tookMs: 0, marks: [] };
+    // The status keeps only the slowest round, so the script grows until it has outlasted the earlier ones.
+    const isSlowest = async (): Promise<boolean> => {
+      const status = await cluster.status();
+      text = roundsText(status) ?? '';
+      if (span.tookMs >= 700 && new RegExp(`the slowest [^;]*held up by ${cause}`).test(text)) return true;
+      const slowestMs = Math.max(700, ...status.slaves.map(({ usage }) => usage?.rounds?.slowest?.ms ?? 0));
+      if (span.tookMs < 1.1 * slowestMs) span = (await traced('EVAL', SLOW, 2, a, b, (calls *= 2))).at(-1);
+      return false;
+    };
+    await until(`a status with ${cause}`, isSlowest, { pollMs: STATUS_POLL_MS, now: () => text });
+    expect(span.marks.at(-1).what).to.equal(`ran all jobs, held up by ${cause}`);
     await until('a metric with the cause', async () => (await metrics()).includes(`cause="${cause}"`));
   });
 
