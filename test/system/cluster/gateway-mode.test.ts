@@ -141,6 +141,21 @@ describe('a ring on one machine', function () {
     expect(readFileSync(join(dir, 'with-slaves'), 'utf8')).to.equal('2\n');
   });
 
+  it('does not take an emptied record of its slaves for none', async () => {
+    writeFileSync(join(dir, 'with-slaves'), '');
+    const program = run(
+      'coordination-server',
+      '--with-slaves',
+      '1',
+      '--port',
+      '0',
+      '--dir',
+      join(dir, 'server'),
+    );
+    expect((await program.ended).status).to.equal(1);
+    expect(program.tail).to.include('with-slaves does not hold a number of slaves');
+  });
+
   it('leaves no secret if its start fails beside a server that has none', async () => {
     await start('coordination-server');
     const second = run(

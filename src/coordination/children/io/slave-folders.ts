@@ -35,8 +35,9 @@ const countFileOf = (config: CoordinationConfig): string => join(parentOf(config
 
 function countBeside(config: CoordinationConfig): number {
   const file = countFileOf(config);
-  const count = existsSync(file) ? Number(readFileSync(file, 'utf8')) : 0;
-  if (Number.isInteger(count) && count <= childrenSettings.withSlaves.max) return count;
+  if (!existsSync(file)) return 0;
+  const count = Number(readFileSync(file, 'utf8'));
+  if (Number.isInteger(count) && count > 0 && count <= childrenSettings.withSlaves.max) return count;
   throw new Error(`${file} does not hold a number of slaves: delete it, and give --with-slaves`);
 }
 
