@@ -39,7 +39,7 @@ import { watchLateness } from '../clocks/io/thread-lateness.ts';
 const STOP_TIMEOUT_MS = 8_000;
 
 /**
- * A second signal ends the program only when it has had this long to stop. One press of Ctrl-C may arrive twice: the
+ * A second signal is ignored until the program has had this long to stop. One press of Ctrl-C may arrive twice: the
  * terminal sends SIGINT to every program in the foreground, and `npm start` then passes its own on, too.
  */
 const STOP_MS_MIN = 2_000;
@@ -113,7 +113,6 @@ class Lifecycle {
   #running: Running | undefined;
   #stopping: Stopping | undefined;
   #stopTimer: NodeJS.Timeout | undefined;
-  #isHurried = false;
 
   constructor({ name, log, start, stopMs = 0, inheritance = {} }: ProgramOptions) {
     this.#inheritance = inheritance;
@@ -172,15 +171,9 @@ class Lifecycle {
       this.#stop(signal, 0, this.#timeoutMs);
       return;
     }
-    if (this.#isHurried) return;
-    this.#isHurried = true;
-    setTimeout(
-      () => {
-        this.#log.warn(`${this.#name} exits at once: it received ${signal} while it was stopping`);
-        process.exit(128 + constants.signals[signal]);
-      },
-      this.#stopping.since + STOP_MS_MIN - now(),
-    );
+    if (now() - this.#stopping.since < STOP_MS_MIN) return;
+    this.#log.warn(`${this.#name} exits at once: it received ${signal} while it was stopping`);
+    process.exit(128 + constants.signals[signal]);
   }
 
   #stop(why: string, status: number, timeoutMs: number): void {

@@ -56,8 +56,8 @@ async function stop(why: string, untimed: Untimed): Promise<void> {
   if (behaviour === 'signalled twice') {
     process.kill(process.pid, 'SIGINT');
     await once(process, 'SIGINT');
-    // What is still to be done then takes a moment.
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    // The stop outlasts the two seconds after which a further signal would end it.
+    await new Promise((resolve) => setTimeout(resolve, 2_500));
   }
 }
 

@@ -10,7 +10,7 @@ import { expect } from 'chai';
 import { native } from '../../../src/common/io/native.ts';
 import { PARENT_FD_VARIABLE } from '../../../src/common/io/process.ts';
 import { bundledProgram } from '../../support/processes/bundled-program.ts';
-import { until } from '../../support/processes/program.ts';
+import { pause, until } from '../../support/processes/program.ts';
 import { lives, Spawned } from '../../support/processes/spawned.ts';
 import { canTrace, hasTool } from '../../support/processes/tools.ts';
 
@@ -40,7 +40,7 @@ describe('a program', function () {
     });
   }
 
-  it('stops at once on a second signal', async () => {
+  it('stops at once on a second signal after two seconds', async () => {
     for (const [signal, status] of [
       ['SIGTERM', 143],
       ['SIGINT', 130],
@@ -49,6 +49,7 @@ describe('a program', function () {
       await program.line('started');
       program.kill(signal);
       await program.line('stopped');
+      await pause(2_100);
       program.kill(signal);
       expect(await program.ended).to.deep.equal({ status, signal: undefined });
     }

@@ -76,7 +76,7 @@ export class LocalCluster {
   async #startMachine(place: ServerLocation): Promise<void> {
     if (this.#isStopping) return;
     const args = [...this.#args, ...optionsOf(this.#config, place)];
-    // Ctrl-C reaches a machine only through this process, since a second signal would cut its last dump short.
+    // Ctrl-C reaches a machine only through this process, since a late second signal would cut its dump short.
     const server = spawnServer(args, (error) => this.#log.debug(error.message), { detached: true });
     this.#alive.set(place, server);
     say(`started ${place.name} pid=${server.pid ?? 'none'} port=${place.port}`);
