@@ -1,6 +1,9 @@
 /** MurmurHash2, by Austin Appleby, with which Redis hashes the elements of its probabilistic types. */
 import { noteWork } from '../memory/drawing.ts';
 
+/** Progress is noted once for so many bytes. */
+const NOTED_BYTES = 1_024;
+
 const FACTOR_64 = 0xc6a4a7935bd1e995n;
 
 const multiplied = (word: bigint): bigint => BigInt.asUintN(64, word * FACTOR_64);
@@ -13,7 +16,7 @@ export function murmur64(bytes: Buffer, seed: bigint): bigint {
   const tail = bytes.length - (bytes.length % 8);
   let hash = seed ^ multiplied(BigInt(bytes.length));
   for (let at = 0; at < tail; at += 8) {
-    noteWork();
+    if (at % NOTED_BYTES === 0) noteWork();
     hash = multiplied(hash ^ multiplied(folded(multiplied(bytes.readBigUInt64LE(at)))));
   }
   if (tail < bytes.length) {
@@ -31,7 +34,7 @@ export function murmur32(bytes: Buffer, seed: number): number {
   const tail = bytes.length - (bytes.length % 4);
   let hash = seed ^ bytes.length;
   for (let at = 0; at < tail; at += 4) {
-    noteWork();
+    if (at % NOTED_BYTES === 0) noteWork();
     const word = Math.imul(bytes.readInt32LE(at), FACTOR_32);
     hash = Math.imul(hash, FACTOR_32) ^ Math.imul(word ^ (word >>> 24), FACTOR_32);
   }
