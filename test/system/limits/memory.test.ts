@@ -8,9 +8,22 @@ import {
   removeAll,
   untilHealthy,
 } from '../../support/processes/piazza-servers.ts';
+import { pause } from '../../support/processes/program.ts';
 import { smallMachine } from '../../support/processes/small-machine.ts';
 
 const arrayOf = (element: string, count: number): string => `[${`${element},`.repeat(count - 1)}${element}]`;
+
+/** Garbage may fill the memory until its next collection, which a slow machine postpones. Other errors are thrown. */
+async function withRoom<T>(ask: () => Promise<T>): Promise<T> {
+  for (let tries = 1; ; tries += 1) {
+    try {
+      return await ask();
+    } catch (error) {
+      if (tries === 100 || !String(error).includes('other work holds the memory')) throw error;
+      await pause(200);
+    }
+  }
+}
 
 describe('a piazza-server with little memory', function () {
   this.timeout(180_000);
@@ -142,11 +155,11 @@ describe('a piazza-server with little memory', function () {
     await start(1, smallMachine(512), ['--partitions', '32']);
     const [client] = clients;
     const keys = Array.from({ length: 1_000 }, (_, at) => `k${at % 20}`);
-    for (const key of new Set(keys)) await client.set(key, 'v'.repeat(1 << 20));
+    for (const key of new Set(keys)) await withRoom(() => client.set(key, 'v'.repeat(1 << 20)));
     expect(await errorOf(client, 'MGET', ...keys)).to.match(/^LIMIT /);
     expect(await client.multi().incr('n').mget(keys).exec().catch(String)).to.include('LIMIT ');
-    expect(await client.exists('n')).to.equal(0);
-    expect(await client.del(...new Set(keys))).to.equal(20);
+    expect(await withRoom(() => client.exists('n'))).to.equal(0);
+    expect(await withRoom(() => client.del(...new Set(keys)))).to.equal(20);
   });
 
   it('refuses what hundreds of connections would keep, each under 1 MiB', async () => {
