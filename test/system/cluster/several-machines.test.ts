@@ -108,7 +108,8 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
     const cluster = await ThreeMachines.open(README);
     try {
       for (const machine of MACHINES) {
-        cluster.start(machine, '--partitions 32');
+        // A new leader does not know the sizes of the slaves that died with the old one, and would await them for a minute.
+        cluster.start(machine, '--partitions 32 --rejoin-grace 2000');
         cluster.startSecondSlave(machine);
       }
       const isSafe = ({ state, slaves, safety }: Status): boolean =>

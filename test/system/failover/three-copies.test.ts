@@ -35,7 +35,8 @@ for (const replication of ['chain', 'two-phase'])
 
 describe('a cluster with three copies that is joined', function () {
   this.timeout(120_000);
-  const start = loadedCluster({ coordination: ['--replicas', '3'] });
+  // A restarted coordination server does not know the sizes of the dead, and would await them for a minute.
+  const start = loadedCluster({ coordination: ['--replicas', '3', '--rejoin-grace', '2000'] });
 
   it('heals when an owner, the newcomer and the coordination server die in the middle of a join', async () => {
     const { cluster, load } = await start();

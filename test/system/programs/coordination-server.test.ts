@@ -50,6 +50,8 @@ describe('the coordination server', function () {
       heartbeat: 50,
       window: 200,
       promise: 100,
+      // These slaves report no size, and would be awaited for a minute.
+      'rejoin-grace': 2_000,
     };
     const args = Object.entries({ ...defaults, ...chosen }).flatMap(([option, value]) => [
       `--${option}`,
