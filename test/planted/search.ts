@@ -3,14 +3,14 @@ import { execFile, spawn } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { createInterface } from 'node:readline';
 
-import { COMPUTING_OPTIONS } from '../support/v8-options.ts';
+import { COMPUTING_OPTIONS, SIMULATING_NODE } from '../support/v8-options.ts';
 import type { Line, Order } from './seeds.ts';
 
 /** One world takes some seconds, and so does a test; one that takes so long never ends. */
 const TRY_MS_MAX = 120_000;
 
 /** In MiB: a bug that fills the memory dies of it alone. */
-const HEAP = ['--max-old-space-size=1024', ...COMPUTING_OPTIONS];
+const HEAP = '--max-old-space-size=1024';
 
 const MOCHA = createRequire(import.meta.url).resolve('mocha/bin/mocha.js');
 
@@ -36,7 +36,8 @@ export interface Search {
  * @throws Undecided when the time is over, or a world does not end or ends its process: that is no judge's verdict.
  */
 export function search(program: string, order: Order, { ms, signal }: Bounds): Promise<Search> {
-  const child = spawn(process.execPath, [...HEAP, program, JSON.stringify(order)], {
+  const [node, ...options] = SIMULATING_NODE;
+  const child = spawn(node, [...options, HEAP, program, JSON.stringify(order)], {
     stdio: ['ignore', 'pipe', 'inherit'],
     signal,
     killSignal: 'SIGKILL',

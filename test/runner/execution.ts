@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { COMPUTING_OPTIONS, SERVING_ENV, SERVING_OPTIONS } from '../support/v8-options.ts';
+import { COMPUTING_OPTIONS, SERVING_ENV, SERVING_OPTIONS, SIMULATING_NODE } from '../support/v8-options.ts';
 import { bundle, bundlePathOf } from './bundle.ts';
 import { type ChildOptions, type End, runChild } from './child.ts';
 import { type Counts, countsIn, failureOf, noCounts, sumOf } from './counts.ts';
@@ -11,6 +11,7 @@ import { record } from './durations.ts';
 import { countsCosts, isUnit, usesRegistry } from './files.ts';
 import type { Job } from './jobs.ts';
 import type { Report } from './reporter.ts';
+import { isLongSimulation } from './usual.ts';
 
 const PRELOADS = [
   'test/support/cloud-guard.ts',
@@ -80,18 +81,19 @@ async function runBundles(job: Job, folder: string, options: Options): Promise<R
   return { counts, output, processorSeconds };
 }
 
-/** The options of V8 and the environment that save a job processor time. */
-function tuningOf({ files }: Job): { readonly options: readonly string[]; readonly env: NodeJS.ProcessEnv } {
-  if (files.every(isUnit)) return { options: COMPUTING_OPTIONS, env: HUGE_PAGES };
-  return files.some(countsCosts) ? { options: [], env: {} } : { options: SERVING_OPTIONS, env: SERVING_ENV };
+/** The Node.js, with its options, and the environment that save a job processor time. */
+function tuningOf({ files }: Job): { readonly node: readonly string[]; readonly env: NodeJS.ProcessEnv } {
+  if (files.every(isLongSimulation)) return { node: SIMULATING_NODE, env: HUGE_PAGES };
+  if (files.every(isUnit)) return { node: [process.execPath, ...COMPUTING_OPTIONS], env: HUGE_PAGES };
+  if (files.some(countsCosts)) return { node: [process.execPath], env: {} };
+  return { node: [process.execPath, ...SERVING_OPTIONS], env: SERVING_ENV };
 }
 
 function mochaCommand(job: Job, folder: string, { grep }: Options): readonly string[] {
   const { files } = job;
   const kind = files.every(isUnit) ? 'unit' : 'system';
   return [
-    process.execPath,
-    ...tuningOf(job).options,
+    ...tuningOf(job).node,
     'node_modules/mocha/bin/mocha.js',
     '--no-config',
     '--forbid-only',

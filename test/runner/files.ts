@@ -27,6 +27,9 @@ export const usesRegistry = (file: string): boolean => textOf(file).includes("ru
 /** Counted costs have bounds that hold for V8's own options. */
 export const countsCosts = (file: string): boolean => textOf(file).includes('/support/costs/');
 
+/** The measure leaves out the collector's pauses by the wall clock, which fails for a process that seldom runs. */
+export const measuresTime = (file: string): boolean => textOf(file).includes('/largest/stretches.ts');
+
 export const sharesCluster = (file: string): boolean =>
   !isUnit(file) && textOf(file).includes('/shared-cluster.ts') && textOf(file).includes('sharedCluster()');
 

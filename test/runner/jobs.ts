@@ -6,7 +6,7 @@
  */
 import { type Duration, durationOf, UNKNOWN } from './durations.ts';
 import { isUnit, runsAlone, sharesCluster } from './files.ts';
-import { isLongSimulation } from './usual.ts';
+import { isLongSimulation, mayYield } from './usual.ts';
 
 /** Long enough to pay for a process, and short enough to keep all processors busy until the end. */
 const BATCH_SECONDS_MAX = 40;
@@ -36,7 +36,7 @@ const jobOf = (files: readonly string[]): Job => ({
   name: files.length === 1 ? files[0] : `${files[0]} and ${files.length - 1} more`,
   files,
   isAlone: files.some(runsAlone),
-  mayYield: files.every(isLongSimulation),
+  mayYield: files.every(mayYield),
   seconds: totalOf(files, 'seconds'),
   processorSeconds: totalOf(files, 'processorSeconds'),
 });

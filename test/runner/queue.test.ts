@@ -43,7 +43,7 @@ describe('the queue of tests', () => {
     expect(await companiesOf(jobsAt(0.4), 8, 2)).to.deep.equal(['a', 'ab', 'abc', 'cd', 'de']);
   });
 
-  it('runs one simulation in the background, but not beside a job that must be alone', async () => {
+  it('runs one computing job in the background, but not beside a job that must be alone', async () => {
     const simulations = ['s', 't'].map((name) => ({ ...job(name, 99, 1), mayYield: true }));
     const jobs = [...simulations, { ...job('x', 1, 1), isAlone: true }, job('a', 2, 1), job('b', 1, 1)];
     expect(await companiesOf(jobs)).to.deep.equal(['a', 'ab', 'ab(s)', 'b(s)t', 'x']);

@@ -2,8 +2,8 @@
  * The queue of jobs: the longest starts first, and those that must run alone come last.
  *
  * Each processor always has a job. Further jobs start only while the measured load of all leaves a reserve, because a
- * real server that waits for a processor is declared dead. One long simulation at a time uses up that reserve, in the
- * background, so the simulations come after the other jobs.
+ * real server that waits for a processor is declared dead. One job that only computes uses up that reserve, in the
+ * background, so such jobs come after the others.
  *
  * The loads in the table are those of the machine that measured them. The jobs that have ended tell how this one compares.
  */

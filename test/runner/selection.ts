@@ -1,7 +1,7 @@
 /** What an argument on the runner's command line selects: a named set of tests, a folder or a file. */
 import { relative } from 'node:path';
 
-import { COMPUTING_OPTIONS } from '../support/v8-options.ts';
+import { SIMULATING_NODE } from '../support/v8-options.ts';
 import { chanceOf, currentCommit } from './commit.ts';
 import { durationOf } from './durations.ts';
 import { allFiles, isUnit } from './files.ts';
@@ -39,10 +39,8 @@ function freshSeeds(options: string, index = 0): Job {
   const file = `dist/.simulation/fresh-${index}.js`;
   const format = '--bundle --platform=node --format=esm --packages=external --log-level=warning';
   const bundle = `node_modules/.bin/esbuild test/simulation/run.ts ${format} --outfile=${file}`;
-  return commandJob(
-    `npm run sim -- ${words}`,
-    `${bundle} && node ${COMPUTING_OPTIONS.join(' ')} ${file} ${words}`,
-  );
+  const node = SIMULATING_NODE.map((word) => `'${word}'`).join(' ');
+  return commandJob(`npm run sim -- ${words}`, `${bundle} && ${node} ${file} ${words}`);
 }
 
 const SETS: Readonly<Record<string, Selection>> = {

@@ -1,6 +1,6 @@
 /** Which files `npm test` runs. `npm run test:long` runs all others. */
 import { durationOf } from './durations.ts';
-import { isContract, isUnit, smokeFiles } from './files.ts';
+import { isContract, isUnit, measuresTime, smokeFiles } from './files.ts';
 
 const UNIT_SECONDS_MAX = 5;
 
@@ -10,6 +10,8 @@ const isShort = (file: string): boolean =>
 export const isUsual = (file: string): boolean =>
   isUnit(file) ? isShort(file) || isContract(file) : smokeFiles.includes(file);
 
-/** A simulation has its own clock, so it comes to the same result however little processor time it gets. */
 export const isLongSimulation = (file: string): boolean =>
   /^test\/(simulation|contract)\//.test(file) && !isUsual(file);
+
+/** A unit test that measures no time comes to the same result however little processor time it gets. */
+export const mayYield = (file: string): boolean => isUnit(file) && !isUsual(file) && !measuresTime(file);

@@ -14,6 +14,17 @@ const LATE_OPTIMIZATION = isNode20 ? ['--interrupt-budget=1000000'] : [];
 /** For a process that only computes, such as a batch of unit tests or a simulation. */
 export const COMPUTING_OPTIONS: readonly string[] = [YOUNG_HEAP, ...LATE_OPTIMIZATION];
 
+const { NODE_24 } = process.env;
+
+/**
+ * The program and options for a long simulation. Node.js 24 takes a quarter less time than Node.js 20, and a seed tells
+ * the same story on both.
+ */
+export const SIMULATING_NODE: readonly string[] =
+  isNode20 && NODE_24
+    ? [NODE_24, YOUNG_HEAP, '--invocation-count-for-turbofan=30000']
+    : [process.execPath, ...COMPUTING_OPTIONS];
+
 /**
  * For a system test and its servers, which end before most of their optimized functions have repaid the compiler. Unlike
  * a larger budget, these options do not delay the baseline compiler.
