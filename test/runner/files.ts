@@ -11,6 +11,7 @@ export const isUnit = (file: string): boolean => !/^test\/(system|browser|benchm
 
 /** These files need all processors to keep up. */
 export const demandingFiles: readonly string[] = below('system', [
+  'cluster/defaults',
   'failover/nemesis',
   'limits/busy-machine',
   'limits/greedy-clients',

@@ -9,6 +9,10 @@ import { ClusterProcesses, HOST } from '../../support/processes/cluster-processe
 const heldBy = ({ slaves }: Status): Readonly<Record<string, number>> =>
   Object.fromEntries(slaves.map(({ id, own, previous }) => [id, own.partitions + previous.partitions]));
 
+/** As the slaves have last reported them. */
+const copiesIn = ({ slaves }: Status): number =>
+  slaves.reduce((sum, { own, previous }) => sum + own.keys + previous.keys, 0);
+
 const isDead = ({ slaves }: Status): boolean => slaves.some(({ state }) => state === 'dead');
 
 describe('a ring with default settings', function () {
@@ -61,12 +65,13 @@ describe('a ring with default settings', function () {
     const value = Buffer.alloc(1 << 20, 'v');
     for (let index = 0; index < 200; index += 1) await client.set(`k${index}`, value);
     const keys = Array.from({ length: 50 }, (_, index) => `small${index}`);
-    await cluster.reach(
-      'counted',
-      ({ slaves }) => slaves.reduce((sum, { own }) => sum + own.keys, 0) === 200,
-    );
     const fullSyncsBefore = fullSyncs();
-    for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
+    for (const [signal, count] of [
+      ['SIGKILL', 200],
+      ['SIGTERM', 250],
+    ] as const) {
+      // A slave is awaited by the size in its last report.
+      await cluster.reach('counted', (status) => copiesIn(status) === 2 * count);
       cluster.slave('s2').signal(signal);
       await cluster.slave('s2').ended;
       await cluster.reach('failed over', (status) => isDead(status) && heldBy(status)['s2'] === 0);
