@@ -1,5 +1,5 @@
 /** Options of V8 that save processor time in tests. */
-import { existsSync } from 'node:fs';
+import { NODE_24 } from './processes/node-24.ts';
 
 const isNode20 = process.versions.node.startsWith('20.');
 
@@ -15,14 +15,12 @@ const LATE_OPTIMIZATION = isNode20 ? ['--interrupt-budget=1000000'] : [];
 /** For a process that only computes, such as a batch of unit tests or a simulation. */
 export const COMPUTING_OPTIONS: readonly string[] = [YOUNG_HEAP, ...LATE_OPTIMIZATION];
 
-const NODE_24 = process.env['NODE_24'] ?? '';
-
 /**
  * The program and options for a long simulation. Node.js 24 takes a quarter less time than Node.js 20, and a seed tells
  * the same story on both.
  */
 export const SIMULATING_NODE: readonly string[] =
-  isNode20 && existsSync(NODE_24)
+  isNode20 && NODE_24 !== undefined
     ? [NODE_24, YOUNG_HEAP, '--invocation-count-for-turbofan=30000']
     : [process.execPath, ...COMPUTING_OPTIONS];
 

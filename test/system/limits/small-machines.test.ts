@@ -1,12 +1,8 @@
 /** No input ends a server on a small machine. `npm run nemesis -- memory` sends more series, with any seed. */
-import { existsSync } from 'node:fs';
-
 import { expect } from 'chai';
 
 import { MemoryTrial, seriesOf, type Setup } from '../../nemesis/memory/trial.ts';
-
-/** The image's version of Node.js, whose heap is laid out differently. */
-const NODE_24 = process.env['NODE_24'] ?? '';
+import { NODE_24 } from '../../support/processes/node-24.ts';
 
 const ALONE = { machines: 1, clients: 1, hasFullIndexes: false };
 
@@ -31,7 +27,8 @@ function survives(setup: Setup, only?: RegExp): Mocha.AsyncFunc {
 describe('servers on small machines survive', () => {
   it('every family of commands, with 512 MiB', survives({ ...ALONE, seed: 1, mib: 512 }));
 
-  const hasNode24 = existsSync(NODE_24);
+  // Its heap is laid out differently.
+  const hasNode24 = NODE_24 !== undefined;
   (hasNode24 ? it : it.skip)(
     `several clients beside full indexes, with 1 GiB and Node.js 24${hasNode24 ? '' : ' (NODE_24 is not set)'}`,
     survives(
