@@ -18,7 +18,7 @@ const doors = [
 ];
 
 /** What a test may only touch in test/system and test/benchmarks. */
-const worldlyTests = ['test/system/**', 'test/browser/**', 'test/benchmarks/**'];
+const worldlyTests = ['test/{system,browser,benchmarks}/**', 'test/deep/{system,browser}/**'];
 
 const waitingGlobals = [
   'setTimeout',
@@ -150,6 +150,11 @@ const refusedInTests = [
     selector:
       'CallExpression[callee.name=/^(it|specify)$/] > Literal.arguments:first-child[value=/^should\\b/]',
     message: 'The title finishes the sentence that `describe` began: say what it does, not what it should.',
+  },
+  {
+    selector:
+      "CallExpression[callee.property.name=/^(timeout|retries)$/]:matches([callee.object.type='ThisExpression'], [callee.object.callee.name=/^(it|describe)$/])",
+    message: 'The runner ends a test that hangs, and no test is repeated until it passes.',
   },
 ];
 
@@ -369,6 +374,25 @@ export default defineConfig({
         'max-lines-per-function': 'off',
         'eslint-js/no-restricted-syntax': ['error', ...refusedInTests],
         'no-unused-expressions': 'off',
+      },
+    },
+    // A test of real processes waits for events and counts. Where time itself is the subject, a comment says so.
+    {
+      files: ['test/{,deep/}{system,browser}/**/*.test.ts'],
+      rules: {
+        'eslint-js/no-restricted-syntax': [
+          'error',
+          ...refusedInTests,
+          {
+            selector:
+              "CallExpression:matches([callee.name=/^(pause|sleep)$/], [callee.property.name='waitForTimeout'])",
+            message: 'Wait for an event or a count. To show that nothing happens, wait for a later event.',
+          },
+          {
+            selector: "CallExpression[callee.object.name=/^(Date|performance)$/][callee.property.name='now']",
+            message: 'Assert deadlines on a simulated clock, and take seeds from test/support/seeds.ts.',
+          },
+        ],
       },
     },
     // A unit test has no sleep, no port and no file.

@@ -19,12 +19,29 @@ TRIALS='archive archive-bases console damages memory scenarios sick'
 # Both versions of TypeScript bring a `tsc`, and npm links only one of them.
 TSC=node_modules/typescript/bin/tsc
 
+STAMP=dist/.built
+
+# The pages' laboratory is built from helpers of the tests, and a code cache fits one Node.js.
+sum_of_sources() {
+  node --version
+  find node_modules/ -maxdepth 1 -name .package-lock.json -exec cksum {} +
+  sum_of src build package.json package-lock.json tsconfig*.json
+  sum_of test -name '*.ts' ! -name '*.test.ts'
+}
+
+# sum_of PATHS [CONDITIONS]: changes with the name or the content of any file that `find` finds, unless it is hidden.
+sum_of() { find "$@" -type f ! -path '*/.*' -exec cksum {} + | LC_ALL=C sort | cksum; }
+
+# Does nothing if neither the sources nor the built files have changed since the last build.
 build_programs() {
+  sources=$(sum_of_sources)
+  if [ -f $STAMP ] && [ "$(cat $STAMP)" = "$sources $(sum_of dist)" ]; then return; fi
   # Only the declarations are needed here. `npm run check` checks the types.
   node $TSC -p tsconfig.build.json --noCheck
   cp dist/testing/io/start.d.ts dist/testing/io/start.d.cts
   node --import tsx build/bundles.ts
   chmod +x dist/*/main.js
+  echo "$sources $(sum_of dist)" >$STAMP
 }
 
 # For what is too slow under tsx.

@@ -269,6 +269,7 @@ describe('the house', () => {
     // The test of a file is found without searching: the same path, the other root. Its laws may have a file of their own.
     it('have their tests at the same path', () => {
       const lost = tests
+        .map((file) => file.replace('test/deep/', 'test/'))
         .filter(
           (file) =>
             file.endsWith('.test.ts') &&

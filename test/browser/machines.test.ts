@@ -23,7 +23,6 @@ async function runSlowly({ host, port }: PiazzaServer): Promise<void> {
 }
 
 describe('the dashboard of three machines', function () {
-  this.timeout(60_000);
   let servers: readonly PiazzaServer[] = [];
   let standbys: readonly PiazzaServer[];
   let browser: Browser;

@@ -10,7 +10,6 @@ import { hasTool } from '../support/processes/tools.ts';
 const HOSTILE = '<img src=x onerror=alert(1)> é🍕';
 
 describe('the page about search', function () {
-  this.timeout(60_000);
   let server: PiazzaServer;
   let browser: Browser;
   let redis: Redis;

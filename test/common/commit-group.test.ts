@@ -51,9 +51,7 @@ function run({ slaves = 3, clients = 50, flushMsOf = () => 0.3, uses = () => tru
   return { entries: each('entries'), frames: each('appends'), flushes: each('flushes'), p99Of };
 }
 
-describe('50 clients that write to a new ring', function () {
-  this.timeout(60_000);
-
+describe('50 clients that write to a new ring', () => {
   for (const [flushMs, ms] of [
     [0.3, 200],
     [1, 300],

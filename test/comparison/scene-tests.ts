@@ -6,8 +6,7 @@ import { Comparison } from './comparison.ts';
 import type { Scene } from './scene.ts';
 
 export function describeScenes(title: string, scenes: readonly Scene[]): void {
-  describeWith(valkey9(), title, function () {
-    this.timeout(300_000);
+  describeWith(valkey9(), title, () => {
     let comparison: Comparison | undefined;
 
     const end = async (): Promise<void> => {

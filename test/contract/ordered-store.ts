@@ -208,7 +208,7 @@ export function orderedStoreContract(open: () => Promise<StoreUnderTest>): void 
       }),
       { numRuns: subject.isSlow === true ? 20 : subject.restart === undefined ? 200 : 60 },
     );
-  }).timeout(20_000);
+  });
 }
 
 const keyBytes = fc

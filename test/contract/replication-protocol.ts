@@ -88,7 +88,7 @@ const CHAPTERS: readonly Chapter[] = [
 
 const TROUBLED_MS = 6_000;
 
-/** `npm test` runs the core chapters with three copies, and `npm run test:long` the rest. */
+/** The gate runs the core chapters with three copies, and the deep tier the rest. */
 type Part = 'core' | 'rest';
 
 export function replicationProtocolContract(
@@ -103,7 +103,7 @@ export function replicationProtocolContract(
         it(`through ${title}, with ${replicas} copies`, () => {
           const choice = { replication, slaves: 4, replicas, weather, kinds, troubledMs: TROUBLED_MS };
           for (const seed of seeds) judge(attempt(planWith(seed, choice, required)), seed);
-        }).timeout(30_000);
+        });
       }
     }
 
@@ -111,7 +111,7 @@ export function replicationProtocolContract(
     it('tells the same story twice from the same seed', () => {
       const plan = planOf(7, { replication, weather: WILD, troubledMs: TROUBLED_MS });
       expect(attempt(plan)).to.deep.equal(attempt(plan));
-    }).timeout(30_000);
+    });
   });
 }
 

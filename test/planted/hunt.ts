@@ -9,16 +9,16 @@
  * The seed that has found a bug is kept in `found.json`, and tried first the next time. After a change of the product it
  * tells another story, but with the same faults and clients.
  *
- * `--sample [--commit HASH]` tries the few that CI tries for a commit (`sample.ts`), and writes no file.
+ * `--sample` tries the few that the gate tries for this source (`sample.ts`), and `--sample --by-seeds` those of the deep tier.
+ * A sample writes no file.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 
-import { currentCommit } from '../runner/commit.ts';
 import type { Bug } from './bug.ts';
 import { bugs } from './bugs.ts';
-import { type Outcome, SAMPLE_MS, SAMPLE_SEARCH_MS, sampleOf, summaryOf } from './sample.ts';
+import { type Outcome, SAMPLE_SEEDS, sampleOf, summaryOf } from './sample.ts';
 import { failureIn, type Search, search, Undecided } from './search.ts';
 import { Workshop } from './workshop.ts';
 
@@ -38,7 +38,6 @@ const { values } = parseArgs({
     /** Also those that name a test are hunted in simulations. */
     'by-seeds': { type: 'boolean', default: false },
     sample: { type: 'boolean', default: false },
-    commit: { type: 'string', default: currentCommit() },
     /** What was found is told in full, not by its first line. */
     story: { type: 'boolean', default: false },
   },
@@ -47,12 +46,9 @@ const { values } = parseArgs({
 const interrupted = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => interrupted.abort());
 
-const stopped = new AbortController();
-interrupted.signal.addEventListener('abort', () => stopped.abort());
-if (values.sample) setTimeout(() => stopped.abort(), SAMPLE_MS).unref();
 const bounds = {
-  ms: values.sample ? SAMPLE_SEARCH_MS : Number(values.minutes) * 60_000,
-  signal: stopped.signal,
+  ms: values.sample ? undefined : Number(values.minutes) * 60_000,
+  signal: interrupted.signal,
 };
 
 const workshop = new Workshop();
@@ -68,7 +64,7 @@ function remember({ name }: Bug, seed: number): void {
 
 function seedsFor({ name, isOfStore }: Bug): readonly number[] {
   // A seed of a store alone is short, and finds less.
-  const length = Number(values.seeds) * (isOfStore ? 10 : 1);
+  const length = (values.sample ? SAMPLE_SEEDS : Number(values.seeds)) * (isOfStore ? 10 : 1);
   const all = Array.from({ length }, (_, index) => Number(values.first) + index);
   const last = lastSeeds()[name];
   return last === undefined ? all : [...new Set([last, ...all])];
@@ -87,6 +83,7 @@ async function huntInWorlds(bug: Bug): Promise<Search> {
   const { worlds, isOfStore, isOfElections, isOfTransactions } = bug;
   const order = { worlds, isOfStore, isOfElections, isOfTransactions, seeds: seedsFor(bug) };
   const found = await search(await workshop.bundle(SEEDS, bug), order, bounds);
+  if (values.sample && found.complaint === undefined) throw new Undecided('its few seeds have passed');
   if (found.seed === undefined || found.complaint === undefined) return found;
   checkNames(found.complaint);
   const world = { ...order, seeds: [found.seed] };
@@ -129,7 +126,7 @@ async function hunt(bug: Bug): Promise<Outcome> {
   const tell = (by: string, what: string): void =>
     console.log(`${cells(bug.name, bug.rule, by, (performance.now() - began).toFixed(0))}  ${what}`);
   try {
-    stopped.signal.throwIfAborted();
+    interrupted.signal.throwIfAborted();
     const { seed, complaint } = await (bug.test === undefined || values['by-seeds']
       ? huntInWorlds(bug)
       : huntByTest(bug, bug.test));
@@ -137,8 +134,8 @@ async function hunt(bug: Bug): Promise<Outcome> {
     return complaint === undefined ? 'not found' : 'found';
   } catch (error) {
     if (interrupted.signal.aborted) throw error;
-    const outcome = error instanceof Undecided || stopped.signal.aborted ? 'undecided' : 'not found';
-    tell('-', `${outcome.toUpperCase()}: ${stopped.signal.aborted ? 'the time was over' : String(error)}`);
+    const outcome = error instanceof Undecided ? 'undecided' : 'not found';
+    tell('-', `${outcome.toUpperCase()}: ${String(error)}`);
     return outcome;
   }
 }
@@ -148,7 +145,7 @@ async function main(): Promise<number> {
   const unknown = only?.filter((name) => !bugs.some((bug) => bug.name === name)) ?? [];
   if (unknown.length > 0) throw new Error(`no planted bug is called ${unknown.join(', ')}`);
   const named = bugs.filter(({ name }) => only?.includes(name) ?? true);
-  const wanted = values.sample ? sampleOf(named, values.commit) : named;
+  const wanted = values.sample ? sampleOf(named, values['by-seeds']) : named;
   const left = [...wanted];
   const outcomes = new Map<string, Outcome>();
   const huntOn = async (): Promise<void> => {

@@ -6,9 +6,10 @@ import { type Outcome, sampleOf, summaryOf } from './sample.ts';
 const summary = (outcomes: Record<string, Outcome>) => summaryOf(new Map(Object.entries(outcomes)));
 
 describe('a sample of the mutations', () => {
-  it('is the same for one commit, and another for the next', () => {
-    expect(sampleOf(bugs, 'a')).to.deep.equal(sampleOf(bugs, 'a'));
-    expect(sampleOf(bugs, 'a')).to.not.deep.equal(sampleOf(bugs, 'b'));
+  it('has only mutations that name a test, or only others, whatever their order', () => {
+    expect(sampleOf(bugs, false).filter(({ test }) => test !== undefined)).to.have.length(10);
+    expect(sampleOf(bugs, true).filter(({ test }) => test === undefined)).to.have.length(4);
+    expect(sampleOf(bugs.toReversed(), false)).to.deep.equal(sampleOf(bugs, false));
   });
 
   it('names an undecided mutation, and does not count it', () => {

@@ -1,29 +1,27 @@
 /**
- * The mutations that CI tries for one commit, and what their outcomes mean there.
+ * The mutations that the gate and the deep tier try for one source, and what their outcomes mean there.
  *
  * Any change of the product gives a seed another story, so a short search may miss a mutation that a long one finds. A
- * mutation that is undecided when its time is over therefore neither passes nor fails.
+ * mutation that is undecided after its few seeds therefore neither passes nor fails.
  */
-import { chanceOf } from '../runner/commit.ts';
 import { closingLine, failureOf, noCounts, sumOf } from '../runner/counts.ts';
+import { seedFor } from '../support/seeds.ts';
 import type { Bug } from './bug.ts';
 
 const BY_TEST = 10;
 const BY_SEEDS = 4;
 
-/** The time for the whole sample, and for one search through seeds. */
-export const SAMPLE_MS = 240_000;
-export const SAMPLE_SEARCH_MS = 60_000;
+/** A search of the sample tries so many seeds. */
+export const SAMPLE_SEEDS = 20;
 
 export type Outcome = 'found' | 'not found' | 'undecided';
 
-/** The mutations that name a test come first, since most are decided within seconds. */
-export function sampleOf(bugs: readonly Bug[], commit: string): readonly Bug[] {
-  const shuffled = bugs.toSorted((a, b) => chanceOf(commit, a.name) - chanceOf(commit, b.name));
-  return [
-    ...shuffled.filter(({ test }) => test !== undefined).slice(0, BY_TEST),
-    ...shuffled.filter(({ test }) => test === undefined).slice(0, BY_SEEDS),
-  ];
+/** Mutations that name a test, or those that name none. */
+export function sampleOf(bugs: readonly Bug[], isBySeeds: boolean): readonly Bug[] {
+  return bugs
+    .filter(({ test }) => (test === undefined) === isBySeeds)
+    .toSorted((a, b) => seedFor(a.name) - seedFor(b.name))
+    .slice(0, isBySeeds ? BY_SEEDS : BY_TEST);
 }
 
 /** `outcomes` are by the name of the mutation. */

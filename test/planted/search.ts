@@ -7,7 +7,7 @@ import { COMPUTING_OPTIONS, SIMULATING_NODE } from '../support/v8-options.ts';
 import type { Line, Order } from './seeds.ts';
 
 /** One world takes some seconds, and so does a test; one that takes so long never ends. */
-const TRY_MS_MAX = 120_000;
+const TRY_MS_MAX = 300_000;
 
 /** In MiB: a bug that fills the memory dies of it alone. */
 const HEAP = '--max-old-space-size=1024';
@@ -18,8 +18,8 @@ const MOCHA = createRequire(import.meta.url).resolve('mocha/bin/mocha.js');
 export class Undecided extends Error {}
 
 export interface Bounds {
-  /** The search is given up after so long. */
-  readonly ms: number;
+  /** The search is given up after so long. Undefined: only its seeds bound it. */
+  readonly ms: number | undefined;
   /** Ends it at once. */
   readonly signal: AbortSignal;
 }
@@ -45,7 +45,7 @@ export function search(program: string, order: Order, { ms, signal }: Bounds): P
   let found: Search = { seed: undefined, complaint: undefined };
   let isGivenUp = false;
   const stuck = setTimeout(() => child.kill('SIGKILL'), TRY_MS_MAX);
-  const bound = setTimeout(() => (isGivenUp = child.kill('SIGKILL')), ms);
+  const bound = ms && setTimeout(() => (isGivenUp = child.kill('SIGKILL')), ms);
   createInterface({ input: child.stdout }).on('line', (text) => {
     found = { complaint: undefined, ...(JSON.parse(text) as Line) }; // Written by seeds.ts.
     stuck.refresh();
@@ -82,7 +82,7 @@ export function failureIn(files: readonly string[], { signal }: Bounds): Promise
     '--no-config',
     '--bail',
     '--exit',
-    '--timeout=30000',
+    `--timeout=${0.8 * TRY_MS_MAX}`,
     '--reporter=json',
     ...files,
   ];

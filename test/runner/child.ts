@@ -5,27 +5,21 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { availableParallelism, loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { guardGroup } from '../support/processes/session.ts';
-import { BACKGROUND_SLOWNESS, moveToBackground } from './background.ts';
 import { startMeter } from './processor-meter.ts';
 
 /** The output is read to its end, unless something that the process has left behind holds the pipe open. */
 const LAST_WORDS_MS = 1_000;
 
-const LOOK_MS = 1_000;
-
-export interface ChildOptions {
-  /** After this time the process is stuck. On a busy machine the time counts by our share of the processors. */
+interface ChildOptions {
+  /** After this time the process is stuck. */
   readonly boundMs: number;
   readonly env?: NodeJS.ProcessEnv;
-  readonly isInBackground?: boolean;
 }
 
 export interface End {
-  readonly seconds: number;
   /** Includes its descendants. Only Linux tells it. */
   readonly processorSeconds: number | undefined;
   /** The exit status, or the name of the signal. */
@@ -43,16 +37,13 @@ const withoutOurs = (environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv =>
   );
 
 export async function runChild([program, ...args]: readonly string[], options: ChildOptions): Promise<End> {
-  const began = performance.now();
-  const slowness = options.isInBackground ? BACKGROUND_SLOWNESS : 1;
   // Linux divides the processors among sessions first. In a session of its own, a job cannot crowd out the others.
   const child = spawn(program, args, {
     stdio: ['ignore', 'pipe', 'pipe'],
-    env: { ...withoutOurs(process.env), ...options.env, TEST_SLOWNESS: `${slowness}` },
+    env: { ...withoutOurs(process.env), ...options.env },
     detached: true,
   });
   guardGroup(child);
-  if (options.isInBackground && child.pid !== undefined) moveToBackground(child.pid);
   const stopMeter =
     process.platform === 'linux' && child.pid !== undefined ? startMeter(child.pid) : undefined;
 
@@ -61,15 +52,11 @@ export async function runChild([program, ...args]: readonly string[], options: C
   for (const stream of streams) stream.setEncoding('utf8').on('data', (text: string) => (output += text));
   const closed = new Promise((resolve) => child.once('close', resolve));
 
-  let leftMs = slowness * options.boundMs;
-  const bound = setInterval(() => {
-    leftMs -= LOOK_MS * Math.min(1, availableParallelism() / loadavg()[0]);
-    if (leftMs <= 0) child.kill('SIGKILL');
-  }, LOOK_MS);
-  const [status, signal] = await once(child, 'exit').finally(() => clearInterval(bound));
-  const took = { seconds: (performance.now() - began) / 1_000, processorSeconds: stopMeter?.() };
+  const bound = setTimeout(() => child.kill('SIGKILL'), options.boundMs);
+  const [status, signal] = await once(child, 'exit').finally(() => clearTimeout(bound));
+  const processorSeconds = stopMeter?.();
 
   await Promise.race([closed, sleep(LAST_WORDS_MS, undefined, { ref: false })]);
   for (const stream of streams) stream.destroy();
-  return { status: status ?? signal, isStuck: leftMs <= 0, output, ...took };
+  return { status: status ?? signal, isStuck: child.killed, output, processorSeconds };
 }

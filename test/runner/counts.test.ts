@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { closingLine, countsIn, noCounts, sumOf, withSkipsAsFailures } from './counts.ts';
+import { closingLine, noCounts, sumOf, withSkipsAsFailures } from './counts.ts';
 
 describe('counts', () => {
   it('are said in one line, skips only if there are any', () => {
@@ -13,17 +13,6 @@ describe('counts', () => {
   it('add up over suites', () => {
     const sum = sumOf({ ...noCounts, passed: 10, skipped: ['a'] }, { ...noCounts, passed: 5, failed: 2 });
     expect(closingLine(sum)).to.equal('15 passed, 2 failed, 1 skipped');
-  });
-
-  it('are read from the last line that says them', () => {
-    const lines = ['1 passed, 1 failed', 'seed 7: two authorities', '39 passed, 2 failed', 'to watch it: …'];
-    expect(countsIn(lines)).to.deep.equal({
-      ...noCounts,
-      passed: 39,
-      failed: 2,
-      complaints: ['seed 7: two authorities'],
-    });
-    expect(countsIn(['killed'])).to.equal(undefined);
   });
 
   it('take a skip for a failure where every tool is there', () => {

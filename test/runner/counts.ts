@@ -32,12 +32,3 @@ export function closingLine({ passed, failed, skipped }: Counts): string {
   const line = `${passed} passed, ${failed} failed`;
   return skipped.length === 0 ? line : `${line}, ${skipped.length} skipped`;
 }
-
-/** What the simulator said, which closes with such a line itself; undefined if there is none. */
-export function countsIn(lines: readonly string[]): Counts | undefined {
-  const said = lines
-    .map((line) => /^(\d+) passed, (\d+) failed/.exec(line))
-    .findLast((match) => match !== null);
-  const complaints = lines.filter((line) => /^(seed \d+|never happened): /.test(line));
-  return said && { ...noCounts, passed: Number(said[1]), failed: Number(said[2]), complaints };
-}

@@ -1,55 +1,61 @@
 /**
- * How long each test file takes, as `npm test -- --record test` has measured it.
+ * The processor seconds of each test file, with the processes that it starts, and the gate's budget.
  *
- * The table in `durations.json` decides which unit files `npm test` runs, the order of the queue, and what runs at the
- * same time.
+ * `durations.json` counts in the seconds of a slow machine. What a run measures is converted by the median of its jobs,
+ * so neither the table nor the verdict on the budget depends on this machine's speed.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 
-import { allFiles, isUnit } from './files.ts';
+import { allFiles, gateFiles, isUnit, tierOf } from './files.ts';
 
-export interface Duration {
-  readonly seconds: number;
-  /** Includes the processes that the tests start. */
-  readonly processorSeconds: number;
-}
+/** Two processors of the slow machine take 17 minutes for that. `.ci/run` also installs, checks and tries mutations. */
+export const GATE_SECONDS_MAX = 2_000;
 
 const TABLE = 'test/runner/durations.json';
 
-/** Most unit files take about so long. The table has only those that take more than `SMALL_SECONDS_MAX`. */
-const SMALL: Duration = { seconds: 0.1, processorSeconds: 0.1 };
+/** The table leaves out the unit files that take at most so long. */
 const SMALL_SECONDS_MAX = 0.5;
 
-/** Anything else that was never measured starts early, and gets a whole processor. */
-export const UNKNOWN: Duration = { seconds: 60, processorSeconds: 60 };
+/** A median of fewer jobs says little about the machine. */
+const JOBS_MIN = 9;
 
-type Table = Record<string, readonly [seconds: number, processorSeconds: number] | undefined>;
+/** Processor seconds by file. */
+export type Durations = Readonly<Record<string, number>>;
 
-const readTable = (): Table => JSON.parse(readFileSync(TABLE, 'utf8')) as Table; // Written below.
+const table: Durations = JSON.parse(readFileSync(TABLE, 'utf8'));
 
-const table = readTable();
+const guessFor = (file: string): number => (file.includes('/deep/') ? 60 : isUnit(file) ? 0.1 : 10);
 
-const isLikelySmall = (file: string): boolean => isUnit(file) && !file.includes('/long/');
+export const secondsOf = (files: readonly string[], measured: Durations = {}): number =>
+  files.reduce((sum, file) => sum + (measured[file] ?? table[file] ?? guessFor(file)), 0);
 
-export function durationOf(file: string): Duration {
-  const row = table[file];
-  if (row === undefined) return isLikelySmall(file) ? SMALL : UNKNOWN;
-  return { seconds: row[0], processorSeconds: row[1] };
+/** Converts what each job has taken here into the seconds of the table. Undefined if there are too few jobs to tell. */
+export function converted(jobs: readonly Durations[]): Durations | undefined {
+  const ratios = jobs
+    .filter((job) => Object.keys(job).some((file) => table[file] >= 2))
+    .map((job) => secondsOf(Object.keys(job)) / secondsOf(Object.keys(job), job))
+    .sort((a, b) => a - b);
+  if (ratios.length < JOBS_MIN) return undefined;
+  const median = ratios[ratios.length >> 1];
+  return Object.fromEntries(jobs.flatMap(Object.entries).map(([file, seconds]) => [file, median * seconds]));
 }
 
-const rounded = (seconds: number): number => Math.ceil(seconds * 10) / 10;
+/** Undefined if the gate is within its budget. Files that were not measured count as the table says. */
+export function budgetComplaint(measured: Durations): string | undefined {
+  const seconds = Math.round(secondsOf(gateFiles, measured));
+  if (seconds <= GATE_SECONDS_MAX) return undefined;
+  const growthOf = (file: string): number => Math.round(secondsOf([file], measured) - secondsOf([file]));
+  const grown = gateFiles.toSorted((a, b) => growthOf(b) - growthOf(a)).slice(0, 3);
+  return [
+    `the gate takes ${seconds} processor seconds of ${GATE_SECONDS_MAX}: shorten tests, or move them to test/deep`,
+    ...grown.map((file) => `    ${file} has grown by ${growthOf(file)} s`),
+  ].join('\n');
+}
 
-/** Divides what a process took among its files, by the time that their tests took. */
-export function record(took: Duration, msByFile: ReadonlyMap<string, number>): void {
-  const rows = readTable();
-  const totalMs = [...msByFile.values()].reduce((sum, ms) => sum + ms, 0);
-  for (const [file, ms] of msByFile) {
-    const processorSeconds = rounded((took.processorSeconds * ms) / totalMs);
-    // A unit test never waits, so a busy machine need not spoil its figure.
-    const seconds = isUnit(file) ? processorSeconds : rounded((took.seconds * ms) / totalMs);
-    rows[file] =
-      isLikelySmall(file) && seconds <= SMALL_SECONDS_MAX ? undefined : [seconds, processorSeconds];
-  }
-  const lines = allFiles.flatMap((file) => (rows[file] ? [`  "${file}": [${rows[file].join(', ')}]`] : []));
-  writeFileSync(TABLE, `{\n${lines.join(',\n')}\n}\n`);
+export function record(measured: Durations): void {
+  const rows = allFiles
+    .map((file) => [file, Math.ceil(10 * secondsOf([file], measured)) / 10] as const)
+    .filter(([file]) => file in measured || file in table)
+    .filter(([file, seconds]) => seconds > SMALL_SECONDS_MAX || !isUnit(file) || tierOf(file) === 'deep');
+  writeFileSync(TABLE, `${JSON.stringify(Object.fromEntries(rows), undefined, 2)}\n`);
 }

@@ -5,48 +5,39 @@ import { join } from 'node:path';
 
 import { COMPUTING_OPTIONS, SERVING_ENV, SERVING_OPTIONS, SIMULATING_NODE } from '../support/v8-options.ts';
 import { bundle, bundlePathOf } from './bundle.ts';
-import { type ChildOptions, type End, runChild } from './child.ts';
-import { type Counts, countsIn, failureOf, noCounts, sumOf } from './counts.ts';
-import { record } from './durations.ts';
-import { countsCosts, isUnit, usesRegistry } from './files.ts';
+import { type End, runChild } from './child.ts';
+import { type Counts, failureOf, noCounts, sumOf } from './counts.ts';
+import type { Durations } from './durations.ts';
+import { countsCosts, isDeepSimulation, isUnit, usesRegistry } from './files.ts';
 import type { Job } from './jobs.ts';
 import type { Report } from './reporter.ts';
-import { isLongSimulation } from './usual.ts';
 
 const PRELOADS = [
   'test/support/cloud-guard.ts',
   'test/runner/preload.ts',
   'test/support/law-settings.ts',
-  'test/runner/timeouts.ts',
   'test/support/processes/descriptors.ts',
 ];
 const REPORTER = 'test/runner/reporter.ts';
 
-/** For a test that sets no timeout of its own. */
-const TIMEOUT_MS = { unit: 30_000, system: 60_000 };
-
 /** Spares large buffers most of their page faults. Servers under test keep the allocator that users have. */
 const HUGE_PAGES = { GLIBC_TUNABLES: 'glibc.malloc.hugetlb=1' };
 
-export interface Options extends ChildOptions {
+export interface Options {
+  /** For each test. The whole job may take twice as long. */
+  readonly timeoutMs: number;
   /** Only the tests whose titles match are run. */
   readonly grep?: string | undefined;
-  /** Whether its duration is written to the table. */
-  readonly isRecorded?: boolean;
 }
 
 export interface Result {
   readonly counts: Counts;
   readonly output: string;
-  /** Set if it was measured, and all tests of the job's files have passed. */
-  readonly processorSeconds?: number;
+  /** The job's processor time, divided among its files by the time that their tests took. Only Linux tells it. */
+  readonly took?: Durations;
 }
 
 export async function execute(job: Job, options: Options): Promise<Result> {
-  if (job.command !== undefined) {
-    const end = await runChild(['sh', '-c', job.command], options);
-    return { counts: judge(job, end, countsIn(end.output.split('\n'))), output: end.output };
-  }
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'piazza-tests-')));
   const remove = (): void => rmSync(folder, { recursive: true, force: true });
   process.once('exit', remove);
@@ -66,7 +57,7 @@ async function runBundles(job: Job, folder: string, options: Options): Promise<R
   // The machine's certificates slow down each start of Node.
   const certificates = job.files.some(usesRegistry) ? {} : { NODE_EXTRA_CA_CERTS: undefined };
   const env = { TEST_REPORT: path, ...certificates, ...tuningOf(job).env };
-  const end = await runChild(mochaCommand(job, folder, options), { ...options, env });
+  const end = await runChild(mochaCommand(job, folder, options), { boundMs: 2 * options.timeoutMs, env });
   if (!existsSync(path)) return { counts: judge(job, end, undefined), output: end.output };
   const report = JSON.parse(readFileSync(path, 'utf8')) as Report; // Written by our own reporter.
   const msByFile = new Map(job.files.map((file) => [file, report.msByFile[bundlePathOf(file, folder)] ?? 0]));
@@ -74,32 +65,31 @@ async function runBundles(job: Job, folder: string, options: Options): Promise<R
   const counts = empty
     .map((file) => failureOf(`${file} ran no test`))
     .reduce(sumOf, judge(job, end, report.counts));
-  const { seconds, processorSeconds, output } = end;
-  const isWhole = options.grep === undefined && counts.failed + counts.skipped.length === 0;
-  if (!isWhole || processorSeconds === undefined) return { counts, output };
-  if (options.isRecorded) record({ seconds, processorSeconds }, msByFile);
-  return { counts, output, processorSeconds };
+  const { processorSeconds, output } = end;
+  if (processorSeconds === undefined) return { counts, output };
+  const totalMs = [...msByFile.values()].reduce((sum, ms) => sum + ms);
+  const shares = [...msByFile].map(([file, ms]) => [file, (processorSeconds * ms) / totalMs]);
+  return { counts, output, took: Object.fromEntries(shares) };
 }
 
 /** The Node.js, with its options, and the environment that save a job processor time. */
 function tuningOf({ files }: Job): { readonly node: readonly string[]; readonly env: NodeJS.ProcessEnv } {
-  if (files.every(isLongSimulation)) return { node: SIMULATING_NODE, env: HUGE_PAGES };
+  if (files.every(isDeepSimulation)) return { node: SIMULATING_NODE, env: HUGE_PAGES };
   if (files.every(isUnit)) return { node: [process.execPath, ...COMPUTING_OPTIONS], env: HUGE_PAGES };
   if (files.some(countsCosts)) return { node: [process.execPath], env: {} };
   return { node: [process.execPath, ...SERVING_OPTIONS], env: SERVING_ENV };
 }
 
-function mochaCommand(job: Job, folder: string, { grep }: Options): readonly string[] {
+function mochaCommand(job: Job, folder: string, { grep, timeoutMs }: Options): readonly string[] {
   const { files } = job;
-  const kind = files.every(isUnit) ? 'unit' : 'system';
   return [
     ...tuningOf(job).node,
     'node_modules/mocha/bin/mocha.js',
     '--no-config',
     '--forbid-only',
-    `--timeout=${TIMEOUT_MS[kind]}`,
+    `--timeout=${timeoutMs}`,
     `--reporter=${bundlePathOf(REPORTER, folder)}`,
-    `--reporter-option=verbose=${kind === 'system'}`,
+    `--reporter-option=verbose=${!files.every(isUnit)}`,
     ...PRELOADS.map((file) => `--require=${bundlePathOf(file, folder)}`),
     ...(grep === undefined ? [] : [`--grep=${grep}`]),
     ...files.map((file) => bundlePathOf(file, folder)),

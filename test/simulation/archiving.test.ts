@@ -26,8 +26,7 @@ const KINDS: readonly FaultKind[] = [
   'wall-jump',
 ];
 
-describe('an archive, with kills, joins, forfeits and an archiver that is sometimes away', function () {
-  this.timeout(60_000);
+describe('an archive, with kills, joins, forfeits and an archiver that is sometimes away', () => {
   const shapes = [...REPLICATIONS.map((replication) => [replication, 4] as const), ['successor', 1] as const];
   const met = new Set<FaultKind | 'absence'>();
   for (let seed = FIRST; seed < FIRST + SEEDS; seed += 1)

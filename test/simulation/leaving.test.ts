@@ -21,8 +21,7 @@ const FOUNDED_MS = 2_200;
 /** One partition after the other would take twice as long. */
 const LEAVING_MS = 500;
 
-describe('a slave that leaves while clients are busy', function () {
-  this.timeout(60_000);
+describe('a slave that leaves while clients are busy', () => {
   for (const replication of ['successor', 'chain'] as const) {
     it(`hands over many partitions at a time, with ${replication}`, () => {
       const world = new World(1);

@@ -95,8 +95,7 @@ function moveIn(cluster: Cluster): void {
   expect(replyTo(cluster, 'DBSIZE'), 'prolonged keys').to.equal(keys);
 }
 
-describe('a move in, with kills and with batches that are repeated or late', function () {
-  this.timeout(20_000);
+describe('a move in, with kills and with batches that are repeated or late', () => {
   const shapes = [...REPLICATIONS.map((replication) => [replication, 4] as const), ['successor', 1] as const];
   for (let seed = 1; seed <= SEEDS; seed += 1)
     for (const [index, [replication, partitions]] of shapes.entries())

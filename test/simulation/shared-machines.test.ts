@@ -81,5 +81,5 @@ describe('two slaves on each of three machines', () => {
       ring.heal(replication === 'raft' ? 'degraded' : 'healthy');
       ring.set('crashSlave', 'b');
       expect(ring.count()).to.deep.equal(['refused']);
-    }).timeout(60_000);
+    });
 });

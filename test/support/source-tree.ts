@@ -4,7 +4,8 @@
  * It reads text with patterns and parses nothing, which is enough because the
  * formatter decides how an import is written. Paths are as seen from the root, with forward slashes.
  */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 
 const texts = new Map<string, string>();
@@ -24,6 +25,15 @@ export function filesBelow(folder: string, ending: string): readonly string[] {
     .filter((name) => name.endsWith(ending))
     .map((name) => join(folder, name))
     .sort();
+}
+
+/** Changes with the name or the content of any file at or below these paths. Hidden files, such as an editor's, do not count. */
+export function digestOf(paths: readonly string[]): string {
+  const hash = createHash('sha256');
+  for (const file of paths.flatMap((path) => (statSync(path).isFile() ? [path] : filesBelow(path, ''))))
+    if (!file.includes('/.') && statSync(file).isFile())
+      hash.update(`\0${file}\0`).update(readFileSync(file));
+  return hash.digest('hex').slice(0, 16);
 }
 
 /** `import … from 'x'`, `export … from 'x'`, `import 'x'`, `import('x')`; types count as well. */

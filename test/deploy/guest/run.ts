@@ -3,8 +3,11 @@
  *
  *   npm run guest [-- STAGE …] [--tls] [--set partitions=16]
  *
- * The options are for the chart. With names of stages, it keeps the package and the image of the last run, unless `product`, `image` and `import` are among them. It needs
- * root, micromamba, and Debian's qemu-system-x86, qemu-user, debootstrap, dpkg-dev, cpio, e2fsprogs and iproute2.
+ * Without names of stages, it leaves out those that have passed for the same source. So it can be stopped, and goes on.
+ * With names, it runs these, and keeps the package and the image of the last run, unless `product`, `image` and `import` are
+ * among them. The options are for the chart.
+ *
+ * It needs root, micromamba, and Debian's qemu-system-x86, qemu-user, debootstrap, dpkg-dev, cpio, e2fsprogs and iproute2.
  */
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -17,12 +20,15 @@ import { parseArgs } from 'node:util';
 import { expect } from 'chai';
 
 import { inRoom } from '../../nemesis/room.ts';
+import { PRODUCT } from '../../runner/passes.ts';
+import { digestOf } from '../../support/source-tree.ts';
 import { runOnArm64 } from './arm64.ts';
 import { type ChartOptions, runChart } from './chart.ts';
 import { cutPower, killMaster } from './compose.ts';
 import { Guest } from './guest.ts';
 import { buildImage, DISKS, importImage } from './image.ts';
 import { sendLargestInputs } from './largest-inputs.ts';
+import { Progress } from './progress.ts';
 import { runUnits } from './units.ts';
 
 const STAGES: Record<string, (guest: Guest, options: ChartOptions) => Promise<void>> = {
@@ -55,7 +61,11 @@ const { values, positionals } = parseArgs({
   options: { tls: { type: 'boolean' }, set: { type: 'string', multiple: true }, inside: { type: 'string' } },
   allowPositionals: true,
 });
-const isChosen = (name: string): boolean => positionals.length === 0 || positionals.includes(name);
+const source = digestOf([...PRODUCT, 'test/deploy/guest/system.sh', 'test/deploy/guest/product.sh']);
+const progress = new Progress(join(CACHE, 'passed.json'), source, JSON.stringify([values.tls, values.set]));
+const ALL = ['product', ...Object.keys(STAGES)];
+const chosen = positionals.length > 0 ? positionals : ALL.filter((stage) => !progress.hasPassed(stage));
+const isChosen = (name: string): boolean => chosen.includes(name);
 
 async function succeeds(name: string, [command, ...args]: readonly string[]): Promise<boolean> {
   const began = performance.now();
@@ -81,7 +91,9 @@ async function build(): Promise<boolean> {
   }
   mkdirSync(product, { recursive: true });
   const isKept = !isChosen('product') && existsSync(join(product, 'local.img'));
-  return isKept || succeeds('product', [join(HERE, 'product.sh'), system, product]);
+  return (
+    isKept || progress.run('product', () => succeeds('product', [join(HERE, 'product.sh'), system, product]))
+  );
 }
 
 /** Returns the stages that have failed. Each has namespaces of its own, with which its guest and its link end. */
@@ -90,7 +102,11 @@ async function runLane(stages: readonly string[]): Promise<readonly string[]> {
   for (const stage of stages.filter(isChosen)) {
     const own = emptied(join(CACHE, stage));
     const command = [process.execPath, ...process.execArgv, ...process.argv.slice(1), '--inside', stage];
-    if (await succeeds(stage, [...ENDING_WITH_US, ...inRoom(command)])) rmSync(own, { recursive: true });
+    const hasPassed = await progress.run(stage, () => {
+      if (stage in DISKS) rmSync(join(product, DISKS[stage]), { force: true });
+      return succeeds(stage, [...ENDING_WITH_US, ...inRoom(command)]);
+    });
+    if (hasPassed) rmSync(own, { recursive: true });
     else failed.push(`${stage} has failed; its logs and disks are in ${own}`);
   }
   return failed;
@@ -102,10 +118,9 @@ if (values.inside !== undefined) {
   process.exit(0);
 }
 
-expect(['product', ...Object.keys(STAGES)], 'the stages').to.include.members(positionals);
+expect(ALL, 'the stages').to.include.members(positionals);
+console.log(`Stages to run: ${chosen.join(', ') || 'none, since all have passed for this source'}`);
 if (!(await build())) process.exit(1);
-for (const [stage, disk] of Object.entries(DISKS))
-  if (isChosen(stage)) rmSync(join(product, disk), { force: true });
 const failures: string[] = [];
 for (const lanes of PHASES) failures.push(...(await Promise.all(lanes.map(runLane))).flat());
 console.log([...failures, `all: ${(performance.now() / 60_000).toFixed(0)} min`].join('\n'));

@@ -21,8 +21,7 @@ function readsOf(model: Model): { count: number } {
   return reads;
 }
 
-describe('a collection of more elements than a record may have', function () {
-  this.timeout(60_000);
+describe('a collection of more elements than a record may have', () => {
   const model = new Model();
 
   before(() => {

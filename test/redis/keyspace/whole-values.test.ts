@@ -23,9 +23,7 @@ function restore(model: Model, from: string, to: string): Buffer {
   return payload;
 }
 
-describe('a large value', function () {
-  this.timeout(20_000);
-
+describe('a large value', () => {
   const ways = [
     ['SET a V', 'GET b'],
     ['HSET a small 1 large V', 'HGET b large'],
@@ -77,8 +75,7 @@ describe('a large value', function () {
   });
 });
 
-describe('a long bitmap', function () {
-  this.timeout(20_000);
+describe('a long bitmap', () => {
   afterEach(() => limitMemoryTo(Infinity));
 
   it('keeps its gaps when it is combined, dumped and restored', () => {

@@ -12,13 +12,13 @@ describe('a stepwise run', () => {
   it('answers as a real Valkey does', () => {
     const mine = Object.fromEntries(Object.keys(replies).map((text) => [text, stepwiseWireOf(text)]));
     expect(mine).to.deep.equal(replies);
-  }).timeout(20_000);
+  });
 
   it('answers a random script as an ordinary run does', () => {
     const random = new RandomScripts(prng(2));
     for (const text of Array.from({ length: 200 }, () => random.next()))
       expect(stepwiseWireOf(text), text).to.equal(wireOf(text));
-  }).timeout(20_000);
+  });
 
   it('ends every endless script', () => {
     for (const text of endless) {

@@ -15,5 +15,5 @@ describe('one sick machine of three', () => {
     const outcome = attempt({ ...sickPlanOf(1, { ...ONE_REDIS, clients: ['gateway'] }), sicknesses });
     expect(complaintOf(outcome)).to.equal(undefined);
     expect(outcome.situations).to.include('damage-set-aside');
-  }).timeout(30_000);
+  });
 });

@@ -120,9 +120,7 @@ function expectEnded(ring: Ring, { name, isDecided, others }): void {
   expect(repliesTo(ring, commands), name).to.deep.equal(expected);
 }
 
-describe('the attempts of an earlier format', function () {
-  this.timeout(60_000);
-
+describe('the attempts of an earlier format', () => {
   for (const replication of ['successor', 'chain', 'two-phase', 'raft'])
     for (const seed of SEEDS)
       it(`end whole or absent under faults, and leave no record: ${replication}, seed ${seed}`, () => {

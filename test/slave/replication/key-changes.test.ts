@@ -49,7 +49,7 @@ describe('news of keys', () => {
     a.ask(...Array.from({ length: 5 }, () => `MSET ${pairs}`));
     settle();
     expect(notificationsOf(a)).to.have.length(150_000);
-  }).timeout(20_000);
+  });
 
   it('are told before the write is answered', () => {
     a.ask(`SET ${K1} 1`);

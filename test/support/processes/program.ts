@@ -9,10 +9,10 @@ import { join } from 'node:path';
 
 import packageJson from '../../../package.json' with { type: 'json' };
 import { LineSplitter } from '../../../src/coordination/children/io/output.ts';
-import { slowness } from '../slowness.ts';
 import { checkDescriptors } from './descriptors.ts';
 import { guardGroup } from './session.ts';
 import { programEnvironment } from './environment.ts';
+import { withPatience } from './patient.ts';
 
 export type ProgramName = keyof typeof packageJson.bin;
 
@@ -25,8 +25,8 @@ export interface ProgramEnd {
 export const endOf = ({ status, signal }: ProgramEnd): string =>
   signal === undefined ? `it has ended with status ${status}` : `${signal} has ended it`;
 
-/** How long a program may take for what it does in a second when nothing else runs. */
-export const PATIENCE_MS = 30_000;
+/** Ends a wait for what never comes. It is no deadline: no machine should take so long for what does come. */
+export const PATIENCE_MS = 120_000;
 
 /** A failure message shows so many of the last lines of standard error. */
 const TAIL_LINES = 40;
@@ -59,8 +59,9 @@ export class Program {
     env: NodeJS.ProcessEnv = process.env,
     { detached = false, prefix = [] }: { detached?: boolean; prefix?: readonly string[] } = {},
   ) {
-    this.title = [name, ...args].join(' ');
-    const [command = '', ...argv] = [...prefix, process.execPath, programFile(name), ...args];
+    const words = withPatience(name, args);
+    this.title = [name, ...words].join(' ');
+    const [command = '', ...argv] = [...prefix, process.execPath, programFile(name), ...words];
     const child = spawn(command, argv, {
       stdio: ['ignore', 'pipe', 'pipe'],
       env: programEnvironment(env),
@@ -98,7 +99,7 @@ export class Program {
 
   /** The first line on standard output, from the given one on, that begins so. Fails when the program ends first. */
   async line(start: string, from = 0): Promise<string> {
-    const deadline = performance.now() + PATIENCE_MS * slowness();
+    const deadline = performance.now() + PATIENCE_MS;
     for (;;) {
       const found = this.lines.slice(from).find((line) => line.startsWith(start));
       // The line may tell of a server that a prefix or the program itself has started.
@@ -160,7 +161,7 @@ export async function until(
   holds: () => boolean | Promise<boolean>,
   { withinMs = PATIENCE_MS, pollMs = POLL_MS, now = () => '' }: Waiting = {},
 ): Promise<void> {
-  const deadline = performance.now() + withinMs * slowness();
+  const deadline = performance.now() + withinMs;
   while (
     !(await Promise.resolve()
       .then(holds)

@@ -9,7 +9,6 @@ import { join } from 'node:path';
 import { HOST } from './cluster-processes.ts';
 import { freePort } from './free-port.ts';
 import { pause, until } from './program.ts';
-import { slowness } from '../slowness.ts';
 
 const PATIENCE_MS = 5_000;
 
@@ -114,7 +113,7 @@ async function untilLoaded(socket: Socket): Promise<void> {
 }
 
 export async function connected(port: number, host = HOST): Promise<Socket> {
-  const deadline = performance.now() + PATIENCE_MS * slowness();
+  const deadline = performance.now() + PATIENCE_MS;
   for (;;) {
     const socket = await new Promise<Socket | undefined>((resolve) => {
       const attempt = connect(port, host, () => resolve(attempt));

@@ -12,11 +12,11 @@ export interface ToolEnd {
 export interface ToolRun {
   /** Goes to its standard input, which is then closed. */
   readonly input?: string | Buffer;
-  /** A run that takes longer is ended, and has failed. */
+  /** A run that takes longer hangs: it is ended, and has failed. 0: no bound. */
   readonly withinMs?: number;
 }
 
-const RUN_MS_MAX = 60_000;
+const RUN_MS_MAX = 300_000;
 
 export const hasTool = (name: string): boolean => spawnSync(name, ['--version']).error === undefined;
 

@@ -10,7 +10,6 @@ import { archiveOutput, intervalsOf, startArchiver, untilArchived } from '../arc
 import { useBuild } from '../processes/earlier-builds.ts';
 import { piazzaServers } from '../processes/piazza-servers.ts';
 import { PATIENCE_MS, type Program, STATUS_POLL_MS, until } from '../processes/program.ts';
-import { slowness } from '../slowness.ts';
 import { isWhole } from '../wholeness.ts';
 import type { Deployment, Server } from './deployments.ts';
 import { GrowingKeys } from './growing-keys.ts';
@@ -43,7 +42,7 @@ export class Operator {
   static async of(deployment: Deployment, library = PiazzaClient): Promise<Operator> {
     const { addresses } = deployment;
     // A write must outlast a stop of all servers, and their start.
-    const timeoutMs = Math.ceil(2 * PATIENCE_MS * slowness());
+    const timeoutMs = PATIENCE_MS;
     return new Operator(
       deployment,
       await deployment.servers(),

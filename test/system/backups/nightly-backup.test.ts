@@ -21,8 +21,7 @@ const lines = unitFiles
   .flatMap((file) => [...valuesOf(file, 'ExecStartPre'), ...valuesOf(file, 'ExecStart')])
   .map((line) => line.replaceAll('$$', () => '$').replaceAll('%%', '%'));
 
-describe('the backup each night', function () {
-  this.timeout(60_000);
+describe('the backup each night', () => {
   let dir: string;
 
   beforeEach(() => {

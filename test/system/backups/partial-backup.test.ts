@@ -9,19 +9,17 @@ import { key } from '../../../src/common/ids.ts';
 import { partitionOf, slotOf } from '../../../src/common/slot.ts';
 import { recordsIn } from '../../redis/rdb/dump-bytes.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
-import { PATIENT } from '../../support/processes/patient.ts';
 import { programFile } from '../../support/processes/program.ts';
 import { runTool } from '../../support/processes/tools.ts';
 
 const NAMES = Array.from({ length: 100 }, (_, index) => `k${index}`);
 const partitionOfName = (name: string): number => partitionOf(slotOf(key(Buffer.from(name))), 4);
 
-describe('a backup of a ring with lost partitions', function () {
-  this.timeout(90_000);
+describe('a backup of a ring with lost partitions', () => {
   let cluster: ClusterProcesses;
 
   before(async () => {
-    const coordination = ['--partitions', '4', '--replicas', '1', ...PATIENT];
+    const coordination = ['--partitions', '4', '--replicas', '1'];
     cluster = await ClusterProcesses.start({ slaves: 2, coordination });
   });
 

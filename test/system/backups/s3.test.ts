@@ -1,4 +1,4 @@
-/** The calls of S3, against a server that pages, throttles, refuses and breaks off. MinIO is in `long/archive.test.ts`. */
+/** The calls of S3, against a server that pages, throttles, refuses and breaks off. MinIO is in `test/deep/system/backups/archive.test.ts`. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 

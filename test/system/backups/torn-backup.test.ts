@@ -21,8 +21,7 @@ const accounts = Array.from({ length: 1_000 }, (_, index) => `account ${index}`)
 const bySlot = accounts.sort((one, other) => slotOf(one) - slotOf(other));
 const [first = '', last = ''] = [bySlot.at(0), bySlot.at(-1)];
 
-describe('a backup whose partition changes hands', function () {
-  this.timeout(60_000);
+describe('a backup whose partition changes hands', () => {
   let cluster: ClusterProcesses;
   let redis: Redis;
   let dir: string;

@@ -13,8 +13,7 @@ const ROUNDS = 100;
 const GET = "return redis.call('GET', KEYS[1])";
 const SET = `redis.call('SET', KEYS[1], ARGV[1]) ${GET}`;
 
-describe('caches at clients', function () {
-  this.timeout(60_000);
+describe('caches at clients', () => {
   let cluster: ClusterProcesses;
   const ends: (() => void)[] = [];
 

@@ -36,8 +36,7 @@ class Client {
   }
 }
 
-describe('clients that hear of changes at three machines', function () {
-  this.timeout(60_000);
+describe('clients that hear of changes at three machines', () => {
   let servers: readonly PiazzaServer[];
   const clients: Client[] = [];
 

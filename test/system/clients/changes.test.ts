@@ -6,8 +6,7 @@ import { createClient } from 'redis';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { until } from '../../support/processes/program.ts';
 
-describe('changes of keys', function () {
-  this.timeout(60_000);
+describe('changes of keys', () => {
   let cluster: ClusterProcesses;
   const ends: (() => unknown)[] = [];
 

@@ -9,8 +9,7 @@ import { type ClusterProcesses, HOST } from '../../support/processes/cluster-pro
 import { until } from '../../support/processes/program.ts';
 import { sharedCluster } from '../../support/processes/shared-cluster.ts';
 
-describe('channels', function () {
-  this.timeout(60_000);
+describe('channels', () => {
   let cluster: ClusterProcesses;
   const ends: (() => unknown)[] = [];
 

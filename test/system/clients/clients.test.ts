@@ -18,8 +18,7 @@ const errorOf = (reply: Promise<unknown>): Promise<string> =>
     (error: unknown) => (error as Error).message,
   );
 
-describe('clients at three machines', function () {
-  this.timeout(60_000);
+describe('clients at three machines', () => {
   let servers: readonly [PiazzaServer, PiazzaServer, PiazzaServer];
   const clients: Redis[] = [];
 

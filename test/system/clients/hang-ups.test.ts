@@ -107,8 +107,7 @@ describeWith(valkey9(), 'Valkey, with a client that hangs up', (program) => {
 });
 
 for (const sockets of ['auto', 'net'])
-  describe(`a ring on ${sockets} sockets, with a client that hangs up`, function () {
-    this.timeout(90_000);
+  describe(`a ring on ${sockets} sockets, with a client that hangs up`, () => {
     let cluster: ClusterProcesses;
     const gateway = (): Place => ({ host: HOST, port: cluster.ports.port });
     before(async () => {
@@ -125,8 +124,7 @@ for (const sockets of ['auto', 'net'])
     });
   });
 
-describe('three machines, with a client that hangs up', function () {
-  this.timeout(90_000);
+describe('three machines, with a client that hangs up', () => {
   let servers: readonly PiazzaServer[];
   before(async () => void (servers = await startPiazzaServers(3)));
   after(() => removeAll(servers));
@@ -171,9 +169,7 @@ describe('three machines, with a client that hangs up', function () {
   });
 });
 
-describe('a server that is stopped', function () {
-  this.timeout(60_000);
-
+describe('a server that is stopped', () => {
   it('first runs the commands of a client that has sent and closed', async () => {
     const servers = await startPiazzaServers(1);
     try {
@@ -190,9 +186,7 @@ describe('a server that is stopped', function () {
   });
 });
 
-describe('a sole server that has stood still', function () {
-  this.timeout(60_000);
-
+describe('a sole server that has stood still', () => {
   it('keeps its clients, and runs their commands, as Redis does', async () => {
     const servers = await startPiazzaServers(1);
     try {

@@ -7,8 +7,7 @@ import { pause, until } from '../../support/processes/program.ts';
 
 const PUBLISH = "return redis.call('publish', ARGV[1], ARGV[2])";
 
-describe('messages and scripts at three machines', function () {
-  this.timeout(60_000);
+describe('messages and scripts at three machines', () => {
   let servers: readonly PiazzaServer[];
   const clients: Redis[] = [];
 

@@ -9,7 +9,6 @@ import { expect } from 'chai';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { PATIENCE_MS, until } from '../../support/processes/program.ts';
 import { type RealRedis, startRedis } from '../../support/processes/real-redis.ts';
-import { PATIENT } from '../../support/processes/patient.ts';
 import { hasTool } from '../../support/processes/tools.ts';
 
 /** Each line is said on one connection, at once. */
@@ -74,14 +73,13 @@ class Talk {
 }
 
 describe('habits of Redis', function () {
-  this.timeout(60_000);
   let cluster: ClusterProcesses;
   const talks: Talk[] = [];
 
   before(async () => {
     cluster = await ClusterProcesses.start({
       slaves: 3,
-      coordination: ['--partitions', '32', ...PATIENT],
+      coordination: ['--partitions', '32'],
       slaveOf: (id) => ['--durability', 'os', ...(id === 's4' ? ['--allow-flush', 'no'] : [])],
     });
   });

@@ -12,8 +12,7 @@ import redisDriver from 'unstorage/drivers/redis';
 import { type ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { sharedCluster } from '../../support/processes/shared-cluster.ts';
 
-describe('on a cluster', function () {
-  this.timeout(60_000);
+describe('on a cluster', () => {
   let cluster: ClusterProcesses;
   let url: string;
 

@@ -23,8 +23,6 @@ for i in range(3): p.get('{wf}old').set('{wf}new', v)
 print([len(a) if isinstance(a, bytes) else a for a in p.execute()], r.delete('{wf}old', '{wf}new'))`;
 
 describe('a client that writes before it reads', function () {
-  this.timeout(60_000);
-
   const gateway = async (): Promise<number> => (await sharedCluster()).ports.port;
   const slave = async (): Promise<number> => (await (await sharedCluster()).where('{wf}old')).owner.port;
 

@@ -9,8 +9,7 @@ import {
   startPiazzaServers,
 } from '../../support/processes/piazza-servers.ts';
 
-describe('each of three machines', function () {
-  this.timeout(30_000);
+describe('each of three machines', () => {
   let servers: readonly PiazzaServer[] = [];
   let clients: readonly Redis[] = [];
 

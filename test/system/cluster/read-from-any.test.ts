@@ -12,8 +12,7 @@ const KEYS = Array.from({ length: 64 }, (_, number) => `key:${number}`);
 
 type Range = readonly [first: number, last: number, owner: string | null, ...copies: readonly string[]];
 
-describe('a gateway that reads from any', function () {
-  this.timeout(120_000);
+describe('a gateway that reads from any', () => {
   let cluster: ClusterProcesses;
   const ends: (() => void)[] = [];
 

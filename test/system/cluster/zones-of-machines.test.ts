@@ -8,8 +8,7 @@ import { until } from '../../support/processes/program.ts';
 
 const ZONES = ['a', 'a', 'b', 'c'];
 
-describe('four machines in three zones', function () {
-  this.timeout(60_000);
+describe('four machines in three zones', () => {
   const servers = piazzaServers(ZONES.length);
   const last = servers.at(-1) as PiazzaServer;
   const now = (): string => servers.map(({ program }) => program.tail).join('\n');

@@ -48,8 +48,7 @@ async function follow(rows: readonly Row[], place: Place, gateway = place): Prom
   }
 }
 
-describe('the advice of a refusal', function () {
-  this.timeout(60_000);
+describe('the advice of a refusal', () => {
   let servers: readonly PiazzaServer[] = [];
 
   afterEach(() => removeAll(servers).then(() => (servers = [])));

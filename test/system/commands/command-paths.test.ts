@@ -48,8 +48,7 @@ async function repliesAt(host: string, port: number, isPipelined: boolean): Prom
   return heard;
 }
 
-describe('the paths of a command', function () {
-  this.timeout(120_000);
+describe('the paths of a command', () => {
   let ring: ClusterProcesses, servers: readonly PiazzaServer[], master: PiazzaServer, replica: PiazzaServer;
   let expected: readonly string[];
 

@@ -88,8 +88,7 @@ function measure(allocated: () => number): Record<string, Costs & { readonly com
   return Object.fromEntries(Object.keys(FIGURES).map((line) => [line, costsOf(line)]));
 }
 
-describe('what a command costs', function () {
-  this.timeout(60_000);
+describe('what a command costs', () => {
   let passes: ReturnType<typeof measure>[];
 
   before(() => {
@@ -230,8 +229,7 @@ function measureRing(
 }
 
 for (const ring of RINGS)
-  describe(`what a command costs at the gateway of ${ring.slaves} slaves and ${ring.partitions} partitions, in database ${ring.database ?? 0}${ring.isOrdered ? ', in order' : ''}`, function () {
-    this.timeout(60_000);
+  describe(`what a command costs at the gateway of ${ring.slaves} slaves and ${ring.partitions} partitions, in database ${ring.database ?? 0}${ring.isOrdered ? ', in order' : ''}`, () => {
     let passes: ReturnType<typeof measureRing>[];
 
     before(() => {

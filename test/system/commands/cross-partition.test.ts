@@ -48,8 +48,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
   },
 };
 
-describe('keys of several partitions at the gateway', function () {
-  this.timeout(60_000);
+describe('keys of several partitions at the gateway', () => {
   let cluster: ClusterProcesses;
   let redis: Redis;
   const talks: Conversation[] = [];

@@ -4,8 +4,7 @@ import { Redis } from 'ioredis';
 
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 
-describe("the logs of a ring's gateway", function () {
-  this.timeout(60_000);
+describe("the logs of a ring's gateway", () => {
   let ring: ClusterProcesses, redis: Redis;
 
   before(async () => {

@@ -3,8 +3,7 @@ import { expect } from 'chai';
 import { Interleaving } from '../../comparison/interleaving/interleaving.ts';
 import { describeWith, valkey9 } from '../../support/processes/real-redis.ts';
 
-describeWith(valkey9(), 'clients that take turns at three machines', function () {
-  this.timeout(300_000);
+describeWith(valkey9(), 'clients that take turns at three machines', () => {
   let interleaving: Interleaving;
 
   before(async () => void (interleaving = await Interleaving.start()));

@@ -11,8 +11,7 @@ import { sharedCluster } from '../../support/processes/shared-cluster.ts';
 
 const LEVELS = 127;
 
-describe('JSON documents', function () {
-  this.timeout(60_000);
+describe('JSON documents', () => {
   const ends: (() => void)[] = [];
 
   afterEach(() => {

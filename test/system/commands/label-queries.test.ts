@@ -28,8 +28,7 @@ for (const [where, start] of [
   ['a cluster of one partition', () => cluster(1)],
   ['a ring', () => cluster(16)],
 ] as const)
-  describe(`time series at ${where}`, function () {
-    this.timeout(60_000);
+  describe(`time series at ${where}`, () => {
     let server: Awaited<ReturnType<typeof start>>;
     const clients: Redis[] = [];
     const connect = (options = {}): Redis =>

@@ -12,8 +12,7 @@ const withSortedFields = (message: string): string =>
   message.replace(/(?<=hexpired\|).*/, (list) => list.split(',').sort().join());
 
 for (const partitions of [1, 4])
-  describe(`the additions of Redis 8 with --partitions ${partitions}`, function () {
-    this.timeout(60_000);
+  describe(`the additions of Redis 8 with --partitions ${partitions}`, () => {
     let servers: readonly PiazzaServer[];
     let client: Redis;
     let listener: Redis;

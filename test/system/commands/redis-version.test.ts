@@ -49,8 +49,7 @@ async function expectVersion(at: Address, version: '7.4' | '8.4'): Promise<void>
 const logOf = (servers: readonly PiazzaServer[]): string =>
   servers.flatMap(({ program }) => [...program.lines, ...program.errors]).join('\n');
 
-describe('the version of Redis', function () {
-  this.timeout(60_000);
+describe('the version of Redis', () => {
   let servers: readonly PiazzaServer[] = [];
 
   afterEach(() => removeAll(servers));

@@ -14,8 +14,7 @@ import {
 
 const KEYS = 15_000;
 
-describe('scans at three machines', function () {
-  this.timeout(120_000);
+describe('scans at three machines', () => {
   const names = Array.from({ length: KEYS }, (_, number) => `{t}:${number}`);
   let servers: readonly PiazzaServer[];
   let clients: readonly Redis[];

@@ -10,8 +10,7 @@ import { ClusterProcesses, HOST } from '../../support/processes/cluster-processe
 import { programFile, until } from '../../support/processes/program.ts';
 import { runTool } from '../../support/processes/tools.ts';
 
-describe('streams at a gateway', function () {
-  this.timeout(120_000);
+describe('streams at a gateway', () => {
   let cluster: ClusterProcesses;
   let redis: Redis;
   const clients: Redis[] = [];

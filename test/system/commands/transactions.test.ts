@@ -5,8 +5,7 @@ import { Redis } from 'ioredis';
 import { type ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { sharedCluster } from '../../support/processes/shared-cluster.ts';
 
-describe('transactions', function () {
-  this.timeout(60_000);
+describe('transactions', () => {
   let cluster: ClusterProcesses;
   const clients: Redis[] = [];
 

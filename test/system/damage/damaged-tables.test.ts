@@ -219,7 +219,7 @@ describe('the file of the tables', () => {
   it('is never called damaged when only LMDB has written it', async () => {
     for (const seed of [1, 2, 3])
       expect(await trySoundFiles(join(dir, `${seed}`), seed, 25), `seed ${seed}`).to.equal(undefined);
-  }).timeout(20_000);
+  });
 
   it('gives what was written or an error, whichever file is flipped, zeroed, cut or deleted', async () => {
     const original = await makeOriginal(join(dir, 'original'));
@@ -228,5 +228,5 @@ describe('the file of the tables', () => {
         expect(await tryDamage(original, seed)).to.equal(undefined);
       }),
     );
-  }).timeout(60_000);
+  });
 });

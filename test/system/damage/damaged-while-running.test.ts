@@ -33,8 +33,7 @@ function flipKey(server: PiazzaServer): void {
   closeSync(file);
 }
 
-describe('a piazza-server whose tables are damaged while it runs', function () {
-  this.timeout(60_000);
+describe('a piazza-server whose tables are damaged while it runs', () => {
   let servers: readonly PiazzaServer[] = [];
 
   afterEach(() => removeAll(servers));

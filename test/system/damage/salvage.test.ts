@@ -12,8 +12,7 @@ import { ClusterProcesses, HOST } from '../../support/processes/cluster-processe
 import { programFile } from '../../support/processes/program.ts';
 import { runTool } from '../../support/processes/tools.ts';
 
-describe('a sole slave-server with an unreadable WAL', function () {
-  this.timeout(60_000);
+describe('a sole slave-server with an unreadable WAL', () => {
   const options: string[] = [];
   let cluster: ClusterProcesses;
 

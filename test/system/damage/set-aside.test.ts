@@ -15,8 +15,7 @@ import { BrokenStore, LaterFormat } from '../../../src/common/store/sealed.ts';
 import { flipAt, openAt, placeOf } from '../../support/damaged-stores.ts';
 import { slaveScene } from '../programs/slave-scene.ts';
 
-describe('setting data aside', function () {
-  this.timeout(30_000);
+describe('setting data aside', () => {
   const scene = slaveScene();
   const namesIn = (...path: readonly string[]): string =>
     readdirSync(join(scene.folder, ...path))

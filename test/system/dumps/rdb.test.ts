@@ -20,8 +20,7 @@ interface Place {
   readonly port: number;
 }
 
-describeWith(redis7(), 'redis-cli --rdb', function () {
-  this.timeout(60_000);
+describeWith(redis7(), 'redis-cli --rdb', () => {
   let dir: string;
   let server: PiazzaServer;
   let client: Redis;

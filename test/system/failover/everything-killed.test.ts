@@ -3,11 +3,13 @@ import { expect } from 'chai';
 
 import { loadedCluster } from '../../support/processes/loaded-cluster.ts';
 import { pause } from '../../support/processes/program.ts';
+import { keepDefaultTimings } from '../../support/processes/patient.ts';
+
+keepDefaultTimings();
 
 const STEADY_MS = 2_000;
 
-describe('a cluster whose processes are all killed at once', function () {
-  this.timeout(120_000);
+describe('a cluster whose processes are all killed at once', () => {
   const start = loadedCluster();
 
   it('has everything that it acknowledged when it is started again', async () => {

@@ -6,13 +6,15 @@ import { type ClusterProcesses, HOST } from '../../support/processes/cluster-pro
 import { loadedCluster } from '../../support/processes/loaded-cluster.ts';
 import { pause } from '../../support/processes/program.ts';
 import { isWhole } from '../../support/wholeness.ts';
+import { keepDefaultTimings } from '../../support/processes/patient.ts';
+
+keepDefaultTimings();
 
 /** Long enough that the load has met every slave. */
 const STEADY_MS = 1_000;
 
 // The other protocols are tested in three-copies.test.ts.
-describe('a cluster of four slaves under load', function () {
-  this.timeout(120_000);
+describe('a cluster of four slaves under load', () => {
   const start = loadedCluster();
 
   it('loses nothing that it acknowledged when a slave is killed, heals, and stands the next kill', async () => {
@@ -38,8 +40,7 @@ describe('a cluster of four slaves under load', function () {
   });
 });
 
-describe('a cluster of four slaves of which two are dead', function () {
-  this.timeout(120_000);
+describe('a cluster of four slaves of which two are dead', () => {
   const start = loadedCluster();
 
   it('says which keys it has lost while two are dead, never "absent", and has them when these return', async () => {

@@ -3,12 +3,14 @@ import { expect } from 'chai';
 
 import { askOnce } from '../../support/clients/asking.ts';
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
+import { keepDefaultTimings } from '../../support/processes/patient.ts';
+
+keepDefaultTimings();
 
 const ask = ({ host, port }: PiazzaServer, ...commands: readonly string[]): Promise<string> =>
   askOnce({ host, port }, ...commands);
 
-describe('min-replicas-to-write at three machines', function () {
-  this.timeout(120_000);
+describe('min-replicas-to-write at three machines', () => {
   let servers: readonly PiazzaServer[] = [];
   after(() => removeAll(servers));
 

@@ -22,8 +22,7 @@ server.listen({ host: '127.0.0.1', port: 0, backlog: 1 }, () => {
 /** More than wait for one dial of a server that is alone. */
 const SOON_MS = 2_000;
 
-describe('a slave whose coordination server is gone', function () {
-  this.timeout(30_000);
+describe('a slave whose coordination server is gone', () => {
   let folder: string;
   let first: FakeCoordination;
   let second: FakeCoordination;

@@ -9,6 +9,9 @@ import { ClusterProcesses, HOST, type SlaveLocation } from '../../support/proces
 import { memoryOf } from '../../support/processes/memory.ts';
 import { pause, until } from '../../support/processes/program.ts';
 import { changingFlushes, canTrace } from '../../support/processes/tools.ts';
+import { keepDefaultTimings } from '../../support/processes/patient.ts';
+
+keepDefaultTimings();
 
 const MIB = 1 << 20;
 const CLIENTS = 16;
@@ -17,8 +20,7 @@ const WRITES_EACH = 1_000;
 /** Far beyond what may be on its way: a GiB is offered. */
 const GROWTH_MAX = 400 * MIB;
 
-describe('writes that wait', function () {
-  this.timeout(60_000);
+describe('writes that wait', () => {
   let cluster: ClusterProcesses;
   const ends: (() => void)[] = [];
 

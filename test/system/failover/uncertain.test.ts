@@ -6,11 +6,13 @@ import { after, before } from 'mocha';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { pageAt } from '../../support/clients/page.ts';
 import { until } from '../../support/processes/program.ts';
+import { keepDefaultTimings } from '../../support/processes/patient.ts';
+
+keepDefaultTimings();
 
 const KEY = 'color';
 
-describe('a write that loses its copy while nobody can replace it', function () {
-  this.timeout(60_000);
+describe('a write that loses its copy while nobody can replace it', () => {
   let cluster: ClusterProcesses;
 
   before(async () => {

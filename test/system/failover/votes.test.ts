@@ -4,6 +4,9 @@ import { Redis } from 'ioredis';
 import { decodeStatus, type Status } from '../../../src/common/message/admin.ts';
 import { type PiazzaServer, piazzaServers, removeAll } from '../../support/processes/piazza-servers.ts';
 import { pause, until } from '../../support/processes/program.ts';
+import { keepDefaultTimings } from '../../support/processes/patient.ts';
+
+keepDefaultTimings();
 
 /** A slave that is silent for so long loses its vote. */
 const VOTER_CHANGE_MS = 1_600;
@@ -17,8 +20,7 @@ async function ask({ host, port }: PiazzaServer, name: string, ...args: string[]
   }
 }
 
-describe('a machine of piazza-server that is the last in its list', function () {
-  this.timeout(60_000);
+describe('a machine of piazza-server that is the last in its list', () => {
   const servers = piazzaServers(3);
   const [first, second, old] = servers as [PiazzaServer, PiazzaServer, PiazzaServer];
   const now = (): string => servers.map(({ program }) => program.tail).join('\n');

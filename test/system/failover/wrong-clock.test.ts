@@ -9,11 +9,13 @@ import { Redis } from 'ioredis';
 import { jumpingClock, needs, says } from '../../nemesis/faults/clock.ts';
 import { freePort } from '../../support/processes/free-port.ts';
 import { Program } from '../../support/processes/program.ts';
+import { keepDefaultTimings } from '../../support/processes/patient.ts';
+
+keepDefaultTimings();
 
 const DAY_S = 24 * 3_600;
 
 describe('a wall clock that is a day ahead for a while', function () {
-  this.timeout(60_000);
   let dir: string;
   let client: Redis | undefined;
   const programs: Program[] = [];

@@ -13,8 +13,7 @@ import { hasTool, runTool, toolOutput } from '../../support/processes/tools.ts';
 
 const SLAVES = 3;
 
-describe('one command', function () {
-  this.timeout(120_000);
+describe('one command', () => {
   let dir: string;
   const programs: Program[] = [];
 

@@ -7,8 +7,7 @@ import type { ClusterEvent } from '../../../src/common/message/admin.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { Program, until } from '../../support/processes/program.ts';
 
-describe('a cluster of three slaves, and its operator', function () {
-  this.timeout(120_000);
+describe('a cluster of three slaves, and its operator', () => {
   let cluster: ClusterProcesses;
   let client: PiazzaClient;
   const address = (): string => `${HOST}:${cluster.ports.port}`;

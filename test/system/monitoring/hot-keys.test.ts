@@ -62,8 +62,7 @@ const PATHS = [
 ] as const;
 
 for (const partitions of [1, 4])
-  describe(`HOTKEYS with --partitions ${partitions}`, function () {
-    this.timeout(60_000);
+  describe(`HOTKEYS with --partitions ${partitions}`, () => {
     let servers: readonly PiazzaServer[];
     let client: RedisConnection;
 

@@ -10,8 +10,7 @@ import { until } from '../../support/processes/program.ts';
 const OPTIONS = ['--maxmemory-policy', 'allkeys-lfu', '--lfu-decay-time', '0', '--slowlog-max-len', '50'];
 
 for (const count of [1, 3])
-  describe(`a cache of ${count} machines and its monitoring`, function () {
-    this.timeout(60_000);
+  describe(`a cache of ${count} machines and its monitoring`, () => {
     let servers: readonly PiazzaServer[];
     /** Of three machines, neither is the owner. */
     let [here, there] = [] as unknown as [PiazzaServer, PiazzaServer];

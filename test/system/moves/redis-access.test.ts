@@ -33,7 +33,6 @@ const argsOf = (line: string): Args => line.split(' ').map((arg) => Buffer.from(
 (hasRedis ? describe : describe.skip)(
   hasRedis ? name : `${name} (redis-server is not installed)`,
   function () {
-    this.timeout(60_000);
     let redis: RealRedis;
     let theirs: Readonly<Record<'admin' | 'guest', RedisConnection>>;
     let ours: Readonly<Record<'admin' | 'guest', DispatcherClient>>;

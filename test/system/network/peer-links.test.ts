@@ -82,8 +82,7 @@ const recordOf = (name: Name, peerPort: number): SlaveRecord => ({
   stage: 'alive',
 });
 
-describe('links between slaves', function () {
-  this.timeout(20_000);
+describe('links between slaves', () => {
   let [a, b] = [new End('a'), new End('b')];
   let way: Way;
   let looking: NodeJS.Timeout;

@@ -44,7 +44,6 @@ describe('memory that is given to the system', () => {
   after(() => cluster.end());
 
   it('is only what was meant, whatever clients do', async function () {
-    this.timeout((SECONDS + 60) * 1_000);
     const seed = Date.now() % 1_000_000;
     const until = Date.now() + SECONDS * 1_000;
     const ports = [cluster.location('s1').port, cluster.ports.port];

@@ -27,8 +27,7 @@ const [RIGHT, WRONG] = ['127.0.0.2', '127.0.0.3'];
 const log = createLog({ format: 'text', level: 'error', name: 'test' });
 const nothing = (): undefined => undefined;
 
-describe('a name that leads to another server', function () {
-  this.timeout(20_000);
+describe('a name that leads to another server', () => {
   const [{ lookup }, { holdsOn }] = [dns, names];
   const replies = new Map<string, string>();
   const ends: (() => unknown)[] = [];

@@ -100,23 +100,20 @@ function behavesAsRedis(start: () => Promise<Started>): void {
 }
 
 describeWith(valkey9(), 'Valkey, by default', function (program) {
-  this.timeout(60_000);
   behavesAsRedis(async () => {
     const server = await startServer(program);
     return { host: HOST, port: server.port, end: () => server.stop() };
   });
 });
 
-describe('piazza-server, by default', function () {
-  this.timeout(60_000);
+describe('piazza-server, by default', () => {
   behavesAsRedis(async () => {
     const [server] = await startPiazzaServers(1);
     return { host: server.host, port: server.port, end: () => server.remove() };
   });
 });
 
-describe('a ring, by default', function () {
-  this.timeout(60_000);
+describe('a ring, by default', () => {
   behavesAsRedis(async () => {
     const cluster = await ClusterProcesses.start({ slaves: 3 });
     return { host: HOST, port: cluster.ports.port, end: () => cluster.end() };

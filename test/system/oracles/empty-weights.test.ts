@@ -16,8 +16,7 @@ const COMMANDS = [
   ['DEL', 'list'],
 ];
 
-describeWith(valkey9(), 'SORT with an empty element', function () {
-  this.timeout(60_000);
+describeWith(valkey9(), 'SORT with an empty element', () => {
   let comparison: Comparison;
   before(async () => (comparison = await Comparison.start()));
   after(() => comparison.end());

@@ -14,9 +14,7 @@ const COUNT = Number(process.env['HYPERLOGLOGS'] ?? 50);
 const bulkIn = (wire: Buffer): Buffer => wire.subarray(wire.indexOf('\n') + 1, -2);
 const registersIn = (wire: Buffer): Buffer => Buffer.from(mergeInto(new Uint8Array(REGISTERS), bulkIn(wire)));
 
-describeWith(valkey9(), 'HyperLogLogs beside a real Valkey', function () {
-  this.timeout(1_000 * COUNT);
-
+describeWith(valkey9(), 'HyperLogLogs beside a real Valkey', () => {
   it('have the same registers, length and count, also when they are merged', async () => {
     const valkey = await startValkey();
     const connection = new RedisConnection(await connected(valkey.port));

@@ -217,7 +217,7 @@ for (const [server, what, random] of [
       } finally {
         redis.stop();
       }
-    }).timeout(60_000);
+    });
   });
 
 for (const server of [redis7(), redis8()])
@@ -232,19 +232,18 @@ for (const server of [redis7(), redis8()])
       } finally {
         redis.stop();
       }
-    }).timeout(60_000);
+    });
   });
 
 describeWith(redis8(), 'the commands of Redis 8', () => {
   describeWith(valkey9(), 'and those of Valkey', () => {
     it('have their facts in a file that is as `npm run facts` writes it', async () => {
       expect(readFileSync(METADATA_FILE, 'utf8')).to.equal(await metadataFile());
-    }).timeout(60_000);
+    });
   });
 });
 
 describeWith(valkey9(), 'the commands beside a real Valkey', function (program) {
-  this.timeout(60_000);
   let redis: Redis;
   let protocol: Protocol;
 

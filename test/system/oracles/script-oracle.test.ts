@@ -20,9 +20,7 @@ const TABLES = 1_000;
 /** The lengths of texts go with the sign. */
 const comparable = (wire: string): string => wire.replaceAll('-nan', 'nan').replaceAll(/^\$\d+\r$/gm, '$');
 
-describeWith(valkey9(), 'scripts beside a real Valkey', function () {
-  this.timeout(60_000);
-
+describeWith(valkey9(), 'scripts beside a real Valkey', () => {
   it(`answer ${SCRIPTS} random texts alike (FC_SEED tries others)`, async () => {
     const random = new RandomScripts(prng(Number(process.env['FC_SEED'] ?? SEED) || SEED));
     const texts = Array.from({ length: SCRIPTS }, () => random.next());

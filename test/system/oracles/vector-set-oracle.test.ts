@@ -56,7 +56,6 @@ function settled(args: Args, raw: Buffer): { readonly text: string; readonly sco
 const namesIn = (reply: Reply): readonly string[] => (isList(reply) ? reply.map(textOf) : []);
 
 describeWith(redis8(), 'vector sets beside a real Redis 8', function (program) {
-  this.timeout(120_000);
   let real: RealRedis;
   let connection: RedisConnection;
 

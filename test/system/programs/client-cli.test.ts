@@ -52,9 +52,7 @@ async function errorOf(work: Promise<unknown>): Promise<PiazzaError> {
   throw new Error('it succeeded');
 }
 
-describe('the client', function () {
-  this.timeout(20_000);
-
+describe('the client', () => {
   describe('against servers that misbehave', () => {
     const servers: FakeServer[] = [];
     const clients: PiazzaClient[] = [];

@@ -12,8 +12,7 @@ describe('exports, options, commands and metrics', () => {
   const listed = readFileSync('test/offered.txt', 'utf8').trimEnd().split('\n');
   let today: readonly string[];
 
-  before(async function () {
-    this.timeout(60_000);
+  before(async () => {
     today = await offered();
   });
 

@@ -17,7 +17,6 @@ import { canTrace, hasTool } from '../../support/processes/tools.ts';
 const fakeProgram = await bundledProgram('test/support/fakes/fake-program.ts');
 
 describe('a program', function () {
-  this.timeout(20_000);
   const programs: Spawned[] = [];
 
   afterEach(() => {
@@ -146,7 +145,7 @@ describe('a program', function () {
       closeSync(output);
       rmSync(folder, { recursive: true });
     }
-  }).timeout(60_000);
+  });
 
   it('fails with one line that says what to do', async () => {
     const program = run('fail');

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { UNKNOWN } from '../../runner/durations.ts';
 import { execute, type Result } from '../../runner/execution.ts';
+import { PATIENCE_MS } from '../../support/processes/program.ts';
 
 const PASSING = `it('passes', () => {});`;
 
@@ -16,11 +16,11 @@ describe('the runner of the tests', () => {
   after(() => rmSync(dir, { recursive: true }));
 
   /** Runs a file with this text in one batch with a file that passes. */
-  function run(text: string, boundMs = 50_000): Promise<Result> {
+  function run(text: string, timeoutMs = PATIENCE_MS): Promise<Result> {
     const files = ['good.ts', 'bad.ts'].map((name) => join(dir, name));
     writeFileSync(files[0], PASSING);
     writeFileSync(files[1], text);
-    return execute({ name: 'batch', files, isAlone: false, ...UNKNOWN }, { boundMs });
+    return execute({ name: 'batch', files, isAlone: false, seconds: 1 }, { timeoutMs });
   }
 
   for (const [what, text, complaint] of [
@@ -57,7 +57,7 @@ describe('the runner of the tests', () => {
     });
 
   it('stops and fails a file that hangs', async () => {
-    const { counts } = await run(`it('spins', () => { for (;;); });`, 1_000);
+    const { counts } = await run(`it('spins', () => { for (;;); });`, 500);
     expect(counts.complaints.join()).to.include('did not end in time');
   });
 

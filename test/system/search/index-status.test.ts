@@ -5,8 +5,7 @@ import { Redis } from 'ioredis';
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
 import { until } from '../../support/processes/program.ts';
 
-describe('a search index that outgrows --index-memory', function () {
-  this.timeout(60_000);
+describe('a search index that outgrows --index-memory', () => {
   let server: PiazzaServer;
   let redis: Redis;
 

@@ -10,8 +10,7 @@ import { until } from '../../support/processes/program.ts';
 
 const USERS = 'user default on nopass ~* &* +@all\nuser app on >secret ~* &* +@all db=1\n';
 
-describe('a user with one database', function () {
-  this.timeout(120_000);
+describe('a user with one database', () => {
   const servers = piazzaServers(3);
   const clients: Redis[] = [];
 

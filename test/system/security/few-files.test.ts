@@ -18,8 +18,7 @@ const ROOM = clientsMaxOf(FILES);
 const TOO_MANY = '-ERR max number of clients reached\r\n';
 
 for (const kind of SOCKETS)
-  describe(`a server on ${kind} that may open few files`, function () {
-    this.timeout(60_000);
+  describe(`a server on ${kind} that may open few files`, () => {
     const ends: (() => void)[] = [];
 
     afterEach(() => {
@@ -84,5 +83,5 @@ describe('a slave that may open few files', () => {
       slave.kill('SIGKILL');
       await coordination.close();
     }
-  }).timeout(30_000);
+  });
 });

@@ -20,8 +20,7 @@ import { until } from '../../support/processes/program.ts';
 const PASSWORD = 'open-sesame';
 const DAY_MS = 86_400_000;
 
-describe('a piazza-server with mutual TLS and a password', function () {
-  this.timeout(30_000);
+describe('a piazza-server with mutual TLS and a password', () => {
   let dir: string;
   let server: PiazzaServer;
   let trust: { ca: Buffer; servername: string };

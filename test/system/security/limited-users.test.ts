@@ -12,8 +12,7 @@ const USERS = {
   monitor: '+piazza|status',
 };
 
-describe('a limited user', function () {
-  this.timeout(60_000);
+describe('a limited user', () => {
   let server: PiazzaServer, redis: Redis;
 
   before(async () => {

@@ -14,8 +14,7 @@ import { Spawned } from '../../support/processes/spawned.ts';
 const PASSWORD = 'schlüssel§';
 const SECRET = 's'.repeat(44);
 
-describe('a password', function () {
-  this.timeout(30_000);
+describe('a password', () => {
   const dir = mkdtempSync(join(tmpdir(), 'piazza-passwords-'));
   const servers: Spawned[] = [];
 

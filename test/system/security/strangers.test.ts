@@ -33,8 +33,7 @@ const LATER_COPY: PeerMessage = {
   base: { epoch: epoch(0), seq: 0 },
 };
 
-describe('a stranger at the ports of a cluster', function () {
-  this.timeout(60_000);
+describe('a stranger at the ports of a cluster', () => {
   let cluster: ClusterProcesses;
   let clusterId = '';
   let slaves: readonly SlaveRecord[] = [];

@@ -29,8 +29,7 @@ class Work {
   }
 }
 
-describe('work before a login', function () {
-  this.timeout(PATIENCE_MS);
+describe('work before a login', () => {
   let work: Work;
   let clients: readonly RawClient[];
   let close: () => unknown;

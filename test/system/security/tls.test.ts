@@ -160,7 +160,6 @@ class Wire {
 }
 
 describe('a cluster with a certificate', function () {
-  this.timeout(30_000);
   const server = authority.sign('server');
   const files = ['--secret-file', secretFile, '--tls-cert', server.cert, '--tls-key', server.key];
   const users = join(dir, 'users');

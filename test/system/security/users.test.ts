@@ -12,8 +12,7 @@ import { Program, until } from '../../support/processes/program.ts';
 
 const NEEDED = /NOAUTH/;
 
-describe('a cluster with passwords', function () {
-  this.timeout(60_000);
+describe('a cluster with passwords', () => {
   const dir = mkdtempSync(join(tmpdir(), 'piazza-users-'));
   const fileOf = (name: string, ...lines: readonly string[]): string => {
     const file = join(dir, name);

@@ -30,8 +30,7 @@ async function keepAliveOf({ host, port }: PiazzaServer): Promise<number | undef
 }
 
 for (const sockets of ['auto', 'net'])
-  describe(`a server with --sockets ${sockets}`, function () {
-    this.timeout(60_000);
+  describe(`a server with --sockets ${sockets}`, () => {
     let server: PiazzaServer;
     let client: Redis;
 

@@ -15,8 +15,7 @@ const LINES = [
   'search-workers 4',
 ];
 
-describe('piazza-server with settings for streams and search', function () {
-  this.timeout(60_000);
+describe('piazza-server with settings for streams and search', () => {
   let server: PiazzaServer;
   let client: Redis;
 
@@ -108,8 +107,7 @@ describe('piazza-server with settings for streams and search', function () {
 });
 
 describe('piazza-server with cluster-announce-ip', () => {
-  it('names that address to cluster clients', async function () {
-    this.timeout(60_000);
+  it('names that address to cluster clients', async () => {
     const [server, spare] = piazzaServers(2) as readonly [PiazzaServer, PiazzaServer];
     server.args = [
       '--bind',

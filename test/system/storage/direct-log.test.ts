@@ -44,5 +44,5 @@ describe('a log that is written directly', () => {
     }
     log.close();
     file.close();
-  }).timeout(30_000);
+  });
 });

@@ -177,7 +177,7 @@ describe('a store on disk', () => {
     expect(valueOf(again, 'last')).to.equal('69');
     expect(again.range(Buffer.from('k'), Buffer.from('l'), { records: 100, bytes: 1e9 })).to.have.length(70);
     await again.close();
-  }).timeout(20_000);
+  });
 
   it('lets commits wait, and loses none, when they come faster than the disk', async () => {
     const store = openStore();
@@ -188,7 +188,7 @@ describe('a store on disk', () => {
     await commit(store);
     expect(done).to.deep.equal(Array.from({ length: 120 }, (_, index) => index));
     await store.close();
-  }).timeout(20_000);
+  });
 
   it('drops a large range without forgetting what follows', async () => {
     const store = openStore({ segmentBytes: 1 });
@@ -252,7 +252,7 @@ describe('a store on disk', () => {
     const store = openStore();
     expect(valueOf(store, 'held')).to.equal('yes');
     await store.close();
-  }).timeout(20_000);
+  });
 
   it('refuses a directory that holds something else, or half of itself', async () => {
     const path = join(dir, 'data.mdb');

@@ -94,19 +94,19 @@ describe('what a store on disk calls done', () => {
         expect(length).to.be.at.least(most);
         await expectAllThere(dir, durability === 'os' ? 'os' : 'fsync', length);
       }
-    }).timeout(20_000);
+    });
   }
 
   (canTrace() ? describe : describe.skip)('on a disk that strace makes slow or broken', () => {
     it('waits for fdatasync with fsync', async () => {
       const [shortest] = await timesOf('fsync', 'log.0', DELAY_MS);
       expect(shortest).to.be.above(DELAY_MS * 0.9);
-    }).timeout(20_000);
+    });
 
     it('does not wait for fdatasync with os', async () => {
       const [, longest] = await timesOf('os', 'log.0', NOT_WAITED_FOR_MS);
       expect(longest).to.be.below(NOT_WAITED_FOR_MS * 0.5);
-    }).timeout(20_000);
+    });
 
     it('is never said after a failed fdatasync, and the failure is told once', async () => {
       const failing = traced('fdatasync:error=EIO:when=5+', 'log.0', 'fsync', 'count');
@@ -115,13 +115,13 @@ describe('what a store on disk calls done', () => {
       expect(lines.slice(numbers.length)).to.deep.equal(['failed StoreFailure', 'read StoreFailure']);
       expect(failing.exitCode).to.equal(3);
       await expectAllThere(dir, 'fsync', numbers.length);
-    }).timeout(20_000);
+    });
 
     it('is never said after a failed direct write', async () => {
       const lines = await linesOf(traced('pwrite64:error=EIO:when=5+', 'log.0', 'direct', 'count'));
       expect(lines.slice(-2)).to.deep.equal(['failed StoreFailure', 'read StoreFailure']);
       await expectAllThere(dir, 'fsync', lines.length - 2);
-    }).timeout(20_000);
+    });
 
     it('ends too when the disk fails behind os', async () => {
       const failing = traced('fdatasync:error=EIO:when=5+', 'log.0', 'os', 'trickle');
@@ -129,7 +129,7 @@ describe('what a store on disk calls done', () => {
       expect(lines.slice(-2)).to.deep.equal(['failed StoreFailure', 'read StoreFailure']);
       expect(failing.exitCode).to.equal(3);
       await expectAllThere(dir, 'os', lines.length - 2);
-    }).timeout(20_000);
+    });
   });
 });
 

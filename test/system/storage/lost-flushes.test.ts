@@ -9,6 +9,6 @@ describe('a store on a disk that forgets what it had no space for', () => {
   for (let seed = 1; seed <= SEEDS; seed += 1) {
     it(`has all that it called done, without a gap (seed ${seed})`, async () => {
       expect(await attackStore(seed)).to.equal(undefined);
-    }).timeout(60_000);
+    });
   }
 });

@@ -1,6 +1,6 @@
 /**
  * The migration of real directories of formats 1 and 2, with their metadata log files and LMDB's own trees. The
- * simulation crashes it in the system calls of the segment files (`test/simulation/storage/migration.test.ts`).
+ * simulation crashes it in the system calls of the segment files (`test/deep/simulation/storage/migration.test.ts`).
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';

@@ -42,8 +42,7 @@ import { releasedScene } from './released-scene.ts';
 
 const RING = ['--partitions', '256'];
 
-describe('what released versions have stored', function () {
-  this.timeout(90_000);
+describe('what released versions have stored', () => {
   const { dir, programs, clients } = releasedScene();
 
   const unpack = (name: string): Promise<string> =>
@@ -164,8 +163,7 @@ const whyNot = noMachinesReason();
  * again, with another password for `app` in its users file. So it has the stored fields `machine`, `machinesMin`,
  * `followsMachines`, `given` and `superseded`.
  */
-(whyNot === undefined ? describe : describe.skip)(`format 20${whyNot ? ` (${whyNot})` : ''}`, function () {
-  this.timeout(90_000);
+(whyNot === undefined ? describe : describe.skip)(`format 20${whyNot ? ` (${whyNot})` : ''}`, () => {
   const { dir, clients } = releasedScene();
 
   it('is whole, and has the three replicas of a ring on three machines', async () => {

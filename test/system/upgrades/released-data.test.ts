@@ -408,8 +408,7 @@ function serverFor(dir: string): Program {
     : new Program('coordination-server', ring, environmentFor(dir));
 }
 
-describe('data of a released version', function () {
-  this.timeout(60_000);
+describe('data of a released version', () => {
   const { dir, programs, clients } = releasedScene();
 
   async function open(archive: string): Promise<Redis> {

@@ -57,7 +57,7 @@ describe('a script', () => {
     const scripts = new Interpreter({ clock: () => 0, log: () => undefined }).within(1);
     const text = "for i = 1, 150000 do redis.call('incr', KEYS[1]) end return redis.call('get', 'k')";
     expect(run(text, {}, { scripts }).reply).to.equal('"150000"');
-  }).timeout(20_000);
+  });
 
   it('that an error ends has done nothing with `undo`, and one that returns an error keeps what it did', () => {
     const count = "redis.call('incr', 'k') ";

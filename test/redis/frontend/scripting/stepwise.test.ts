@@ -82,7 +82,7 @@ describe('a stepwise script', () => {
         for (const args of [evalOf(text), fcall()])
           expect(expectSame(scene, args, other, SEED + at), text).to.be.above(0);
     }
-  }).timeout(20_000);
+  });
 
   it('has them too if it is a random program', () => {
     const programs = new RandomPrograms(prng(SEED));
@@ -94,7 +94,7 @@ describe('a stepwise script', () => {
       if (!isEndless && expectSame(scene, args, evalOf(MEDDLER), SEED + count) > 0) suspended += 1;
     }
     expect(suspended).to.be.above(PROGRAMS / 20);
-  }).timeout(20_000 + 100 * PROGRAMS);
+  });
 
   it('runs each of 10,000 dependent commands twice, and no more', () => {
     const once = missingOnce();

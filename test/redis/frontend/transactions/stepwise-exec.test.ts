@@ -117,5 +117,5 @@ describe('a transaction that runs in steps', () => {
     for (const batch of [['MULTI'], pairs.slice(0, 50_000), pairs.slice(50_000)]) slave.client.say(...batch);
     const [reply = ''] = slave.say('EXEC');
     expect([reply.slice(0, 15), reply.includes(' :50000 -ERR ')]).to.deep.equal(['*100000 :1 -ERR', true]);
-  }).timeout(60_000);
+  });
 });

@@ -121,8 +121,7 @@ describe('a translated script', () => {
     expect(mine).to.deep.equal(Object.values(replies).map(nameless));
   });
 
-  it('answers and is charged as its closures are, if it is a random program', function () {
-    this.timeout(0);
+  it('answers and is charged as its closures are, if it is a random program', () => {
     const programs = new RandomPrograms(prng(SEED));
     const texts = Array.from({ length: PROGRAMS }, () => programs.next());
     const answers = texts.map((text, at) => expectSame(text, at % 5 === 0 ? 300 + (at % 500) : undefined));

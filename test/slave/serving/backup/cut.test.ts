@@ -81,8 +81,7 @@ const lines = fc.array(
 );
 
 describe('a partition that a cut has fixed', () => {
-  it('is read as it was, whatever was stored before, and is written or stored afterwards', async function () {
-    this.timeout(20_000);
+  it('is read as it was, whatever was stored before, and is written or stored afterwards', async () => {
     await fc.assert(
       fc.asyncProperty(lines, lines, fc.boolean(), async (before, after, isStoring) => {
         const backup = new Backup().run(...before).open();

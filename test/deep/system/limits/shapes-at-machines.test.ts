@@ -1,0 +1,10 @@
+/** Beside a real Redis, with collections at and above the sizes at which replies come in parts (`test/comparison`). */
+import { describeScenes } from '../../../comparison/scene-tests.ts';
+import { Scene } from '../../../comparison/scene.ts';
+
+describeScenes('large collections beside a real Redis', [
+  ...(['zset', 'hash', 'set', 'string'] as const).map(
+    (type, index) => new Scene(100 + index, { type, size: 4_097 }),
+  ),
+  ...(['list', 'zset'] as const).map((type, index) => new Scene(200 + index, { type, size: 131_073 })),
+]);
