@@ -7,6 +7,7 @@ import { createRequire } from 'node:module';
 
 import type { Browser, BrowserContextOptions, BrowserType, Locator, Page } from 'playwright-core';
 
+import { PATIENCE_MS } from './processes/program.ts';
 import { toolOutput } from './processes/tools.ts';
 
 export const CHROMIUM = 'chromium';
@@ -27,7 +28,11 @@ export async function openBrowser(): Promise<Browser> {
   // Playwright takes a second to load, and twice that through `import`. Some importers of this file open no browser.
   const { chromium }: { chromium: BrowserType } = createRequire(import.meta.url)('playwright-core');
   const features = `${WINDOW_FEATURES} ${PLAYWRIGHT_FEATURES}`.split(/\s+/);
-  return chromium.launch({ executablePath, args: [`--disable-features=${features.join()}`] });
+  return chromium.launch({
+    executablePath,
+    timeout: PATIENCE_MS,
+    args: [`--disable-features=${features.join()}`],
+  });
 }
 
 export interface WatchedPage {
@@ -59,6 +64,7 @@ export async function openPage(
   options: BrowserContextOptions = {},
 ): Promise<WatchedPage> {
   const page = await browser.newPage({ viewport: SIZE, ...options });
+  page.setDefaultTimeout(PATIENCE_MS);
   // The loader of these tests names functions with a helper that a page does not have.
   await page.addInitScript(`globalThis.__name = (value) => value;${COUNT_FRAMES}`);
   const { host } = new URL(address);

@@ -49,11 +49,7 @@ export const untilArchived = (
   until(
     'archived',
     async () => JSON.parse(String(await client.call('PIAZZA', 'STATUS'))).archive.upTo >= time,
-    {
-      withinMs: 120_000,
-      pollMs: STATUS_POLL_MS,
-      now: () => archiver.tail,
-    },
+    { pollMs: STATUS_POLL_MS, now: () => archiver.tail },
   );
 
 /** `.ci/run` installs MinIO from conda-forge, and names it in `MINIO_SERVER`. */
@@ -94,15 +90,11 @@ export class S3Server {
     const env = { ...process.env, ...CREDENTIALS, ...own, MINIO_BROWSER: 'off', MINIO_UPDATE: 'off' };
     this.#child = spawn(this.#program, this.#args, { env, stdio: 'ignore', cwd: this.#dir });
     const client = new AwsClient({ accessKeyId, secretAccessKey, service: 's3', retries: 0 });
-    await until(
-      'a bucket',
-      async () => {
-        const headers = this.#isLocked ? { 'x-amz-bucket-object-lock-enabled': 'true' } : {};
-        const { status } = await client.fetch(`${this.endpoint}/${BUCKET}`, { method: 'PUT', headers });
-        return status === 200 || status === 409;
-      },
-      { withinMs: 90_000 },
-    );
+    await until('a bucket', async () => {
+      const headers = this.#isLocked ? { 'x-amz-bucket-object-lock-enabled': 'true' } : {};
+      const { status } = await client.fetch(`${this.endpoint}/${BUCKET}`, { method: 'PUT', headers });
+      return status === 200 || status === 409;
+    });
     if (!this.#isLocked) return;
     const headers = { 'content-md5': createHash('md5').update(LOCK).digest('base64') };
     const url = `${this.endpoint}/${BUCKET}?object-lock`;

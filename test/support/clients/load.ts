@@ -10,9 +10,10 @@
 import { Cluster, Redis } from 'ioredis';
 
 import { faults } from '../../../src/common/fault.ts';
+import { below, prng } from '../../../src/common/util/prng.ts';
 import { HOST } from '../processes/cluster-processes.ts';
 import { Ledger } from '../ledger.ts';
-import { pause } from '../processes/program.ts';
+import { pause, until } from '../processes/program.ts';
 
 type Client = Redis | Cluster;
 
@@ -51,6 +52,7 @@ export class Load {
   readonly longestSilenceMs: Record<Way, number> = { gateway: 0, cluster: 0 };
   readonly #keys: readonly string[];
   readonly #thinkMs: number;
+  readonly #random = prng(1);
   readonly #clients: Readonly<Record<Way, Client>>;
   #workers: readonly Promise<void>[] = [];
   #isStopping = false;
@@ -103,6 +105,14 @@ export class Load {
         ...Array.from({ length: WRITERS_PER_WAY }, (_, writer) => this.#write(way, shareOf(writer))),
         ...Array.from({ length: READERS_PER_WAY }, () => this.#read(way)),
       ];
+    });
+  }
+
+  /** Resolves when so many more writes have been acknowledged. */
+  async goOn(writes = 500): Promise<void> {
+    const wanted = this.ledger.counts.acknowledged + writes;
+    await until(`${writes} writes further`, () => this.ledger.counts.acknowledged >= wanted, {
+      now: () => this.summary,
     });
   }
 
@@ -194,7 +204,7 @@ export class Load {
 
   async #read(way: Way): Promise<void> {
     while (!this.#isStopping) {
-      const key = this.#keys[Math.floor(Math.random() * this.#keys.length)] ?? '';
+      const key = this.#keys[below(this.#random, this.#keys.length)] ?? '';
       const floor = this.ledger.floor(key);
       try {
         this.ledger.judge(key, floor, (await this.#clients[way].get(key)) ?? undefined);

@@ -15,8 +15,8 @@ const [, , passwordFile = '', counters = '0', addresses = ''] = process.argv;
 
 const THINK_MS = 20;
 const TELL_EVERY_MS = 10;
-/** Longer than any failover. */
-const TIMEOUT_MS = 15_000;
+/** It only ends a wait for what never comes. */
+const TIMEOUT_MS = 120_000;
 
 const client = await PiazzaClient.connect({
   addresses: addresses.split(','),

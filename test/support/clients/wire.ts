@@ -2,7 +2,7 @@
 import { connect, type Socket } from 'node:net';
 
 import { HOST } from '../processes/cluster-processes.ts';
-import { PATIENCE_MS, until } from '../processes/program.ts';
+import { until } from '../processes/program.ts';
 
 export class Wire {
   readonly #socket: Socket;
@@ -30,9 +30,7 @@ export class Wire {
   async ask(bytes: string | Buffer): Promise<string> {
     const from = this.#text.length;
     this.send(bytes);
-    await until('answered', () => this.#isClosed || this.#text.indexOf('\r\n', from) !== -1, {
-      withinMs: PATIENCE_MS,
-    });
+    await until('answered', () => this.#isClosed || this.#text.indexOf('\r\n', from) !== -1);
     return this.#text.slice(from);
   }
 

@@ -60,9 +60,6 @@ interface Ports {
 
 export const HOST = '127.0.0.1';
 
-/** A status that takes longer than this is one that does not come. */
-const STATUS_MS = 10_000;
-
 export class ClusterProcesses {
   readonly ports: Ports;
   readonly dir: string;
@@ -206,7 +203,7 @@ export class ClusterProcesses {
     const { password, coordination = [] } = this.#options;
     const isSecure = coordination.includes('--tls-cert');
     const place = `${HOST}:${this.ports.httpPort}/status`;
-    const text = await pageAt(place, { isSecure, password, timeoutMs: STATUS_MS });
+    const text = await pageAt(place, { isSecure, password, timeoutMs: PATIENCE_MS });
     // The status of an earlier release lacks fields that the present one requires.
     const parsed = JSON.parse(text);
     const status = parsed.coordination?.version === packageJson.version ? decodeStatus(text) : parsed;

@@ -8,9 +8,7 @@ import { join } from 'node:path';
 
 import { HOST } from './cluster-processes.ts';
 import { freePort } from './free-port.ts';
-import { pause, until } from './program.ts';
-
-const PATIENCE_MS = 5_000;
+import { PATIENCE_MS, pause, until } from './program.ts';
 
 export interface RealRedis {
   readonly port: number;

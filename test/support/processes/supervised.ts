@@ -91,10 +91,7 @@ export class Supervised {
 
   async untilAllSay(text: string): Promise<void> {
     const says = ({ program }: PiazzaServer): boolean => program.errors.some((line) => line.includes(text));
-    await until(`logged: ${text}`, () => this.servers.every(says), {
-      withinMs: 60_000,
-      now: () => this.story,
-    });
+    await until(`logged: ${text}`, () => this.servers.every(says), { now: () => this.story });
   }
 
   async untilDoctorSays(text: string): Promise<void> {

@@ -92,8 +92,7 @@ export class ThreeMachines {
       const status = await this.status(machine);
       return status !== undefined && holds(status);
     };
-    // Copies that nobody misses are made as clients leave room for it, and six servers share these processors.
-    await until(what, isThere, { now: () => this.story, withinMs: 60_000, pollMs: STATUS_POLL_MS });
+    await until(what, isThere, { now: () => this.story, pollMs: STATUS_POLL_MS });
   }
 
   get story(): string {
