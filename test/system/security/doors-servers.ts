@@ -9,6 +9,7 @@ import { ClusterSecret } from '../../../src/common/io/cluster-secret.ts';
 import { createLog } from '../../../src/common/io/log.ts';
 import { Authority, type CertificateFiles } from '../../support/certificates.ts';
 import type { Caller } from '../../support/doors/knocks.ts';
+import { PATIENT } from '../../support/processes/patient.ts';
 import type { Access, Identity, ShapeName } from './doors-table.ts';
 
 export const ADDRESSES = {
@@ -84,16 +85,17 @@ export class Credentials {
     const sentinel = access === 'password' ? `--sentinel-password ${PASSWORD}` : '';
     const redis = `--bind 0.0.0.0 --unixsocket ${this.socketOf(machine, access)} ${this.#directives(machine, access)}`;
     if (machine === 'valkey') return [`${valkey} --dir /var/lib --save '' ${redis}`];
+    const patient = PATIENT.join(' ');
     const servers = MACHINES.three.map((name) => ADDRESSES[name]).join();
     if (machine !== 'ring')
       return [
-        `piazza-server ${dir} ${secret} ${sentinel} ${redis} ${machine === 'one' ? '' : `--servers ${servers}`}`,
+        `piazza-server ${dir} ${patient} ${secret} ${sentinel} ${redis} ${machine === 'one' ? '' : `--servers ${servers}`}`,
       ];
     const all = `--host 0.0.0.0 --advertise ${ADDRESSES.ring} ${secret} ${this.#tlsOptions(access)}`;
     const users = access === 'password' ? `--password-file ${this.#password}` : '';
     const file = hasUsersFile(access) ? `--users-file ${this.#usersFile(machine)}` : '';
     return [
-      `coordination-server ${dir} ${all} --partitions 32 --sentinel-port 27000 ${sentinel} ${users} ${file}`,
+      `coordination-server ${dir} ${patient} ${all} --partitions 32 --sentinel-port 27000 ${sentinel} ${users} ${file}`,
       ...[7001, 7002].map(
         (port) =>
           `slave-server ${dir}-${port} ${all} --id s${port} --port ${port} --read-port ${port + 1_000}`,

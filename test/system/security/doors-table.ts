@@ -1,5 +1,5 @@
 /**
- * Every way into a server, and who gets in there. `doors.test.ts` tries it all, and docs/security.md has it in short.
+ * Every way into a server, and who gets in there. `doors-trials.ts` tries it all, and docs/security.md has it in short.
  *
  *     in        no guard refuses            closed     no connection, or no reply but that it needs TLS
  *     NOAUTH …  the error of Redis          401, 403   the status of HTTP

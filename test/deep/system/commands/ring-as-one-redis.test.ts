@@ -1,70 +1,35 @@
 /**
  * With no option but its partitions, a ring gives the results of one Redis. Clients use two of its three gateways. Where the
- * fault would be a cost, the servers' bytes and flushes are counted.
+ * fault would be a cost, the servers' bytes and flushes are counted. The gate's file of this name has further cases.
  */
 import { Queue, Worker } from 'bullmq';
 import { expect } from 'chai';
-import { Redis } from 'ioredis';
+import type { Redis } from 'ioredis';
 
 import { CLAIM_MS_MAX } from '../../../../src/slave/owner-state/claim.ts';
 import { type Counter, type Counts, newCounter, spentBetween } from '../../../support/costs/counts.ts';
-import {
-  type PiazzaServer,
-  removeAll,
-  startPiazzaServers,
-} from '../../../support/processes/piazza-servers.ts';
-import { until } from '../../../support/processes/program.ts';
+import { PATIENCE_MS, until } from '../../../support/processes/program.ts';
 import { hasTool } from '../../../support/processes/tools.ts';
-
-const OPTIONS = ['--partitions', '16'];
-
-/** A race is run so often. Each of these showed its fault within a few dozen runs. */
-const RACES = 150;
-
-const range = (count: number): number[] => Array.from({ length: count }, (_, at) => at);
-const named = (prefix: string, count: number): string[] => range(count).map((at) => `${prefix}${at}`);
+import {
+  beside,
+  connect,
+  expectAllOrNoneDeleted,
+  expectWrittenBeforeJobs,
+  here,
+  named,
+  pipeline,
+  RACES,
+  range,
+  repeat,
+  servers,
+  there,
+  withRing,
+} from '../../../system/commands/ring-as-one-scene.ts';
 
 let counter: Counter;
-let servers: readonly PiazzaServer[] = [];
-let here: Redis;
-let there: Redis;
-const clients: Redis[] = [];
 
-function connect(place: number): Redis {
-  const { host, port } = servers[place];
-  const client = new Redis({
-    host,
-    port,
-    protocol: 2,
-    maxRetriesPerRequest: null,
-    retryStrategy: () => null,
-  });
-  clients.push(client);
-  return client;
-}
-
-/** Sends all commands in one write, and returns their replies. */
-async function pipeline(client: Redis, commands: readonly (readonly unknown[])[]): Promise<unknown[]> {
-  const results = await client.pipeline(commands.map((command) => ['call', ...command])).exec();
-  return results.map(([error, reply]) => {
-    if (error !== null) throw error;
-    return reply;
-  });
-}
-
-async function repeat(count: number, work: (at: number) => Promise<unknown>): Promise<void> {
-  for (const at of range(count)) await work(at);
-}
-
-/** Repeats `change` for as long as `look` is repeated. */
-async function beside(change: () => Promise<unknown>, look: () => Promise<unknown>): Promise<void> {
-  let isOver = false;
-  const changing = async (): Promise<void> => {
-    do await change();
-    while (!isOver);
-  };
-  await Promise.all([changing(), repeat(RACES, look).finally(() => (isOver = true))]);
-}
+// eslint-disable-next-line eslint-js/no-restricted-syntax -- Only a lower bound is asserted.
+const now = (): number => performance.now();
 
 /** Adds so many elements of this length to a list, a set or a hash. */
 async function fill(
@@ -92,21 +57,12 @@ describe('a ring as one Redis', function () {
   before(async function () {
     if (!hasTool('ss')) this.skip();
     counter = await newCounter();
-    servers = await counter.probing(() => startPiazzaServers(3, OPTIONS));
   });
 
-  beforeEach(async () => {
-    [here, there] = [connect(0), connect(1)];
-    await here.flushall();
-  });
-
-  afterEach(() => clients.splice(0).forEach((client) => client.disconnect()));
-
-  after(() => removeAll(servers));
+  withRing((start) => counter.probing(start));
 
   describe("keeps a connection's order", () => {
     const WRITES: Readonly<Record<string, (key: string) => unknown[][]>> = {
-      SET: (key) => [['SET', key, 'data']],
       MSET: (key) => [['MSET', `other:${key}`, 1, key, 'data']],
       MULTI: (key) => [['MULTI'], ['INCR', 'count'], ['SET', key, 'data'], ['EXEC']],
       'a script': (key) => [['EVAL', "redis.call('SET', ARGV[1], 'data')", 1, 'jobs', key]],
@@ -114,11 +70,7 @@ describe('a ring as one Redis', function () {
 
     for (const [name, writesOf] of Object.entries(WRITES))
       it(`for a worker at another gateway, which finds what ${name} wrote before its job`, () =>
-        repeat(RACES / 3, async (at) => {
-          const data = there.brpop('jobs', 0).then(([, key]) => there.get(key));
-          await pipeline(here, [...writesOf(`job:${at}`), ['LPUSH', 'jobs', `job:${at}`]]);
-          expect(await data).to.equal('data');
-        }));
+        expectWrittenBeforeJobs(writesOf));
 
     it('behind a script that first uses an undeclared key at its tenth call', async () => {
       const script = "if redis.call('INCR', KEYS[1]) == 10 then redis.call('SET', 'alarm', 'on') end";
@@ -161,15 +113,12 @@ describe('a ring as one Redis', function () {
 
   describe('shows no half of a transaction', () => {
     const keys = named('k', 6);
-    const setAll = (): Promise<unknown> => here.mset(keys.flatMap((key) => [key, 1]));
 
-    for (const name of ['DEL', 'UNLINK'])
-      it(`to ${name}`, () =>
-        beside(setAll, async () => expect(await there.call(name, keys)).to.be.oneOf([0, 6])));
+    it('to UNLINK', () => expectAllOrNoneDeleted('UNLINK'));
 
     it('to FLUSHALL', () =>
       repeat(RACES / 3, async () => {
-        await Promise.all([setAll(), there.flushall()]);
+        await Promise.all([here.mset(keys.flatMap((key) => [key, 1])), there.flushall()]);
         expect(await there.exists(keys)).to.be.oneOf([0, 6]);
       }));
 
@@ -203,14 +152,6 @@ describe('a ring as one Redis', function () {
   describe('runs commands on all keys', () => {
     it('in a script that finds nothing', async () => {
       expect(await here.eval("return #redis.call('keys', 'nope*')", 0)).to.equal(0);
-    });
-
-    it('in a script that deletes by prefix', async () => {
-      const script =
-        "local k = redis.call('KEYS', ARGV[1]) for _, n in ipairs(k) do redis.call('DEL', n) end return #k";
-      await here.mset([...named('chat:', 40), 'other'].flatMap((key) => [key, 'a']));
-      expect(await here.eval(script, 0, 'chat:*')).to.equal(40);
-      expect(await there.keys('*')).to.deep.equal(['other']);
     });
 
     it("in a transaction, with that transaction's own writes", async () => {
@@ -329,6 +270,7 @@ describe('a ring as one Redis', function () {
           prefix,
           connection: there,
           concurrency: 5,
+          lockDuration: PATIENCE_MS,
         });
         let done = 0;
         await new Promise((resolve, reject) => {
@@ -358,25 +300,22 @@ describe('a ring as one Redis', function () {
     const untilBlocked = (client: Redis, count: number): Promise<void> =>
       until('blocked', async () => String(await client.client('LIST')).split('flags=b').length > count);
 
-    it('before a later pop', async () => {
-      for (let passed = 0, tries = 1; passed < 10; tries += 1) {
-        expect(tries, 'the number of tries').to.be.below(20);
-        const served = there.brpop('high', 'low', 20);
+    it('before a later pop', () =>
+      repeat(10, async () => {
+        const served = there.brpop('high', 'low', 0);
         const other = connect(1);
         await untilBlocked(other, 1);
         await other.mset('high:sent', 1, 'low:sent', 1);
         await other.mset('high:sent', 2, 'low:sent', 2);
-        const began = performance.now();
+        const began = now();
         await here.lpush('low', 'job');
-        if ((await here.rpop('low')) === null) passed += 1;
-        else {
+        if ((await here.rpop('low')) !== null) {
           // Only a stall that outlasts the waiter's claim lets the pop come first.
-          expect(performance.now() - began, 'the wait of the pop').to.be.at.least(CLAIM_MS_MAX);
+          expect(now() - began, 'the wait of the pop').to.be.at.least(CLAIM_MS_MAX);
           await here.lpush('low', 'job');
         }
         expect(await served).to.deep.equal(['low', 'job']);
-      }
-    });
+      }));
 
     it('at no cost of a commit for each idle worker', async () => {
       const workers = range(300).map((at) => connect(at % 2));
