@@ -24,9 +24,10 @@ redis.pcall('HPEXPIREAT', 'hash' .. tag, 4102444800000, 'FIELDS', 1, size)`;
 
 export const TYPES = ['string', 'list', 'set', 'hash', 'zset', 'stream'];
 
-export async function fillWithEveryType(redis: Redis): Promise<void> {
+/** Without `hasLarge` the keys have the same names, but all are small. */
+export async function fillWithEveryType(redis: Redis, hasLarge = true): Promise<void> {
   await redis.eval(FILLING, 0, 5, ':small', 3);
-  await redis.eval(FILLING, 0, LARGE, ':large', TEXT_BYTES);
+  await redis.eval(FILLING, 0, hasLarge ? LARGE : 5, ':large', TEXT_BYTES);
 }
 
 /** Each value keeps its size. */

@@ -1,6 +1,7 @@
 /**
  * Both ways to install Piazza, each in an empty folder: a package that `npm pack` has made, and the address of a git
- * repository, from which npm builds the package itself. The repository is this one, as it was committed.
+ * repository, from which npm builds the package itself. The repository is this one, as it was committed. That
+ * second build takes long, so it is only tried with TEST_EVERY_CASE=1, as for a release.
  */
 import { execFile, spawn } from 'node:child_process';
 import {
@@ -22,6 +23,7 @@ import { expect } from 'chai';
 
 import packageLock from '../../../../package-lock.json' with { type: 'json' };
 import { freePort } from '../../../support/processes/free-port.ts';
+import { PATIENT } from '../../../support/processes/patient.ts';
 import { PATIENCE_MS, until } from '../../../support/processes/program.ts';
 import { guardGroup } from '../../../support/processes/session.ts';
 import { hasTool, toolOutput } from '../../../support/processes/tools.ts';
@@ -171,10 +173,11 @@ describe('a package that is installed', () => {
     return join(dir, stdout.trim());
   };
 
-  for (const [way, origin] of [
-    ['npm-pack', packed],
-    ['git', () => Promise.resolve(`git+file://${process.cwd()}`)],
-  ] as const) {
+  const origins = new Map([['npm-pack', packed]]);
+  if (process.env['TEST_EVERY_CASE'] === '1')
+    origins.set('git', () => Promise.resolve(`git+file://${process.cwd()}`));
+
+  for (const [way, origin] of origins) {
     it(`has the versions that were tested, and works: ${way}`, async () => {
       const home = join(dir, way);
       mkdirSync(home);
@@ -196,7 +199,7 @@ describe('a package that is installed', () => {
       const address = `127.0.0.1:${await freePort()}`;
       const server = spawn(
         'npx',
-        ['coordination-server', '--with-slaves', '3', '--port', address.split(':')[1] ?? ''],
+        ['coordination-server', '--with-slaves', '3', '--port', address.split(':')[1] ?? '', ...PATIENT],
         { cwd: home, detached: true, stdio: ['ignore', 'ignore', 'pipe'] },
       );
       guardGroup(server);

@@ -7,6 +7,7 @@ import { startCuttingProxy, startHidingProxy } from '../../../support/moving/pro
 import { HOST } from '../../../support/processes/cluster-processes.ts';
 import { Program, until } from '../../../support/processes/program.ts';
 import { describeWith, redis7, redis8, valkey9 } from '../../../support/processes/real-redis.ts';
+import { inTurn, withSeeds } from '../../../support/seeds.ts';
 
 const SECTIONS = 'Server Memory Persistence Stats Replication Commandstats Cluster Keyspace'.split(' ');
 
@@ -14,6 +15,19 @@ const COMMANDS = [
   ...'info ping select dbsize scan type exists dump pexpiretime memory hello client function'.split(' '),
   ...'config config|set module psync replconf'.split(' '),
 ];
+
+/** What the source lacks, and the options of the move. */
+type Case = readonly [lacking: string, by: readonly string[]];
+
+const CASES = [...SECTIONS, ...COMMANDS].flatMap((lacking): Case[] => [
+  [lacking, []],
+  [lacking, ['--by', 'scan']],
+]);
+
+/** Without these, a move could miss keys or must go another way. They run in every pass, and the others in turn. */
+const ALWAYS = ['Keyspace', 'Keyspace --by scan', 'info', 'psync', 'select --by scan', 'scan --by scan'];
+
+const isAlwaysRun = (one: Case): boolean => ALWAYS.includes(one.flat().join(' '));
 
 const portOf = (old: OldRedis): number => old.first.options.port ?? 0;
 
@@ -51,20 +65,26 @@ describeWith(redis7(), 'a move from a guarded source', function (program) {
     return 'complete';
   }
 
-  for (const section of SECTIONS)
-    for (const by of [[], ['--by', 'scan']])
-      it(`is complete without the section ${section} ${by.join(' ')}`, async () => {
+  function tryWithout([lacking, by]: Case): void {
+    if (SECTIONS.includes(lacking))
+      it(`is complete without the section ${lacking} ${by.join(' ')}`, async () => {
         const old = await filled();
-        expect(await outcomeOf(old, '--from', await hiding(old, section), ...by)).to.equal('complete');
+        expect(await outcomeOf(old, '--from', await hiding(old, lacking), ...by)).to.equal('complete');
       });
+    else
+      it(`is complete or refused without ${lacking.toUpperCase()} ${by.join(' ')}`, async () => {
+        const old = await filled();
+        const outcome = await outcomeOf(old, '--from', await asUserWithout(lacking, old), ...by);
+        expect(outcome).to.match(new RegExp(`^complete$|^1 .* refuses ${lacking.toUpperCase()}: .*$`));
+      });
+  }
 
-  for (const command of COMMANDS)
-    for (const by of [[], ['--by', 'scan']])
-      it(`is complete or refused without ${command.toUpperCase()} ${by.join(' ')}`, async () => {
-        const old = await filled();
-        const outcome = await outcomeOf(old, '--from', await asUserWithout(command, old), ...by);
-        expect(outcome).to.match(new RegExp(`^complete$|^1 .* refuses ${command.toUpperCase()}: .*$`));
-      });
+  CASES.filter(isAlwaysRun).forEach(tryWithout);
+
+  withSeeds('guarded moves', (seed) => {
+    const others = CASES.filter((one) => !isAlwaysRun(one));
+    inTurn(seed, others, 7).forEach(tryWithout);
+  });
 
   it('is compared although INFO has no keyspace', async () => {
     const { status, out } = await move.run('compare', '--with', await hiding(await filled(), 'Keyspace'));
@@ -101,7 +121,7 @@ describeWith(redis7(), 'a move from a guarded source', function (program) {
   it('reports no fence that was refused, and names deletions at that source', async () => {
     const old = await filled();
     const url = await asUserWithout('config|set', old);
-    const running = await move.follow('--from', url, '--listen', '30');
+    const running = await move.follow('--from', url, '--listen', '600');
     const { status, out } = await move.cutOver('--writers-stopped');
     expect([status, out]).to.match(/^0,cut over .*\nthe source is not fenced: .*\n$/);
     await old.first.multi().del('a').hdel('h', 'f').exec();
@@ -113,7 +133,7 @@ describeWith(redis7(), 'a move from a guarded source', function (program) {
 
   it('names writes behind a fence that was lifted, also by scan', async () => {
     const old = await filled();
-    const running = await move.follow(...old.optionsAs('from'), '--by', 'scan', '--listen', '30');
+    const running = await move.follow(...old.optionsAs('from'), '--by', 'scan', '--listen', '600');
     expect((await move.cutOver()).status).to.equal(0);
     await old.first.config('SET', 'min-replicas-to-write', 0);
     await old.first.del('a');

@@ -10,13 +10,19 @@ import { MoveFixture } from '../../../support/moving/move-fixture.ts';
 import type { OldRedis } from '../../../support/moving/old-redis.ts';
 import { startClient } from '../../../support/moving/trial.ts';
 import { type Program, until } from '../../../support/processes/program.ts';
-import { describeWith, redis7, redis8, valkey9 } from '../../../support/processes/real-redis.ts';
+import {
+  describeWith,
+  type LaterServer,
+  redis7,
+  redis8,
+  valkey9,
+} from '../../../support/processes/real-redis.ts';
+import { inTurn, withSeeds } from '../../../support/seeds.ts';
 
 const KEYS = 2 * TYPES.length;
 
-/** These are 30 MB, so it takes longer than a move of a few keys. */
 async function untilCaughtUp(move: Program): Promise<void> {
-  await until('caught up', () => move.isOver || move.lines.includes('caught up'), { withinMs: 120_000 });
+  await until('caught up', () => move.isOver || move.lines.includes('caught up'));
   expect(move.isOver, move.tail).to.equal(false);
 }
 
@@ -32,72 +38,84 @@ async function factsAt(redis: Redis): Promise<unknown> {
   ];
 }
 
-for (const server of [redis7(), redis8(), valkey9()])
-  describeWith(server, `a transfer of every type, beside ${server.name}`, function (program) {
-    const move = new MoveFixture(4);
-    let old: OldRedis;
+function describeTransfers(server: LaterServer, hasLarge: boolean): void {
+  describeWith(
+    server,
+    `a transfer of every type, ${hasLarge ? 'small and large' : 'small'}, beside ${server.name}`,
+    function (program) {
+      const move = new MoveFixture(4);
+      let old: OldRedis;
 
-    async function done(...args: readonly string[]): Promise<void> {
-      const { status, out, err } = await move.run(...args);
-      expect(status, out + err).to.equal(0);
-    }
+      async function done(...args: readonly string[]): Promise<void> {
+        const { status, out, err } = await move.run(...args);
+        expect(status, out + err).to.equal(0);
+      }
 
-    async function expectEqual(other = old): Promise<void> {
-      const { out, err } = await move.run('compare', ...other.optionsAs('with'));
-      expect(out + err).to.equal(`compared ${KEYS} keys: none differs\n`);
-    }
+      async function expectEqual(other = old): Promise<void> {
+        const { out, err } = await move.run('compare', ...other.optionsAs('with'));
+        expect(out + err).to.equal(`compared ${KEYS} keys: none differs\n`);
+      }
 
-    async function movedIn(by: string): Promise<void> {
-      await untilCaughtUp(move.start(...old.optionsAs('from'), '--by', by));
-      await done('move-in', '--dir', move.spool, '--cut-over', '--writers-stopped');
-      await old.first.config('SET', 'min-replicas-to-write', 0);
-      await expectEqual();
-    }
+      async function movedIn(by: string): Promise<void> {
+        await untilCaughtUp(move.start(...old.optionsAs('from'), '--by', by));
+        await done('move-in', '--dir', move.spool, '--cut-over', '--writers-stopped');
+        await old.first.config('SET', 'min-replicas-to-write', 0);
+        await expectEqual();
+      }
 
-    beforeEach(async () => {
-      old = await move.startOld({ program });
-      await fillWithEveryType(old.first);
-    });
-
-    async function expectEqualAfter(out: readonly string[], back: readonly string[]): Promise<void> {
-      await done(...out);
-      await move.piazza.flushall();
-      await done(...back);
-      await expectEqual();
-    }
-
-    // An export is the same whichever server the data came from, so it is tried with the one that has the most.
-    const hasExport = server.name === redis8().name;
-
-    it(`comes by PSYNC, and goes through ${hasExport ? 'an export and ' : ''}a backup, back into Piazza and into that server`, async () => {
-      await movedIn('psync');
-      const [lines, dump] = [join(move.cluster.dir, 'all.ndjson'), join(move.cluster.dir, 'all.rdb')];
-      const family = server.name.startsWith('Valkey') ? 'valkey' : 'redis';
-      if (hasExport) await expectEqualAfter(['export', lines], ['import', lines]);
-      await expectEqualAfter(['backup', dump, '--exact', '--for', family], ['restore', dump]);
-      const loaded = await move.startOld({
-        program,
-        options: ['--dir', move.cluster.dir, '--dbfilename', 'all.rdb'],
+      beforeEach(async () => {
+        old = await move.startOld({ program });
+        await fillWithEveryType(old.first, hasLarge);
       });
-      await expectEqual(loaded);
-      expect(await factsAt(loaded.first)).to.deep.equal(await factsAt(old.first));
-    });
 
-    it('comes by scan, moves out again, and a change of each is found', async () => {
-      await movedIn('scan');
-      const next = await move.startOld({ program });
-      const dir = join(move.cluster.dir, 'out');
-      const out = startClient(move.cluster.ports.port, 'move-out', '--dir', dir, ...next.optionsAs('to'));
-      move.atEnd(() => out.kill().then(() => rmSync(dir, { recursive: true })));
-      await untilCaughtUp(out);
-      await out.kill();
-      await expectEqual(next);
-      expect(await factsAt(next.first)).to.deep.equal(await factsAt(old.first));
-      await changeEveryType(next.first);
-      const { err } = await move.run('compare', ...next.optionsAs('with'));
-      expect(err).to.equal(`compared ${KEYS} keys: ${KEYS} differ\n`);
-    });
-  });
+      async function expectEqualAfter(out: readonly string[], back: readonly string[]): Promise<void> {
+        await done(...out);
+        await move.piazza.flushall();
+        await done(...back);
+        await expectEqual();
+      }
+
+      // An export is the same whichever server the data came from, so it is tried with those that have the most.
+      const hasExport = hasLarge || server.name === redis8().name;
+
+      it(`comes by PSYNC, and goes through ${hasExport ? 'an export and ' : ''}a backup, back into Piazza and into that server`, async () => {
+        await movedIn('psync');
+        const [lines, dump] = [join(move.cluster.dir, 'all.ndjson'), join(move.cluster.dir, 'all.rdb')];
+        const family = server.name.startsWith('Valkey') ? 'valkey' : 'redis';
+        if (hasExport) await expectEqualAfter(['export', lines], ['import', lines]);
+        await expectEqualAfter(['backup', dump, '--exact', '--for', family], ['restore', dump]);
+        const loaded = await move.startOld({
+          program,
+          options: ['--dir', move.cluster.dir, '--dbfilename', 'all.rdb'],
+        });
+        await expectEqual(loaded);
+        expect(await factsAt(loaded.first)).to.deep.equal(await factsAt(old.first));
+      });
+
+      it('comes by scan, moves out again, and a change of each is found', async () => {
+        await movedIn('scan');
+        const next = await move.startOld({ program });
+        const dir = join(move.cluster.dir, 'out');
+        const out = startClient(move.cluster.ports.port, 'move-out', '--dir', dir, ...next.optionsAs('to'));
+        move.atEnd(() => out.kill().then(() => rmSync(dir, { recursive: true })));
+        await untilCaughtUp(out);
+        await out.kill();
+        await expectEqual(next);
+        expect(await factsAt(next.first)).to.deep.equal(await factsAt(old.first));
+        await changeEveryType(next.first);
+        const { err } = await move.run('compare', ...next.optionsAs('with'));
+        expect(err).to.equal(`compared ${KEYS} keys: ${KEYS} differ\n`);
+      });
+    },
+  );
+}
+
+// The large values have 30 MB, and take most of the time.
+withSeeds('transfers', (seed) => {
+  const servers = [redis7(), redis8(), valkey9()];
+  const withLarge = inTurn(seed, servers, servers.length);
+  for (const server of servers) describeTransfers(server, withLarge.includes(server));
+});
 
 describeWith(
   redis8(),
