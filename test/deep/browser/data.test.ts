@@ -325,7 +325,7 @@ describe('the data browser', function () {
       await data.press('Save');
       await data.see('This has changed since it was loaded');
       await data.press('Reload');
-      await data.panel.locator('.refusal').waitFor({ state: 'detached', timeout: 10_000 });
+      await data.panel.locator('.refusal').waitFor({ state: 'detached' });
     });
 
     it('has the same database, pattern and key after a reload of the page', async () => {

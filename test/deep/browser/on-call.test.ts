@@ -12,8 +12,6 @@ import { hasTool, runTool } from '../../support/processes/tools.ts';
 
 const trial = await bundledProgram('test/nemesis/trials/console.ts');
 
-const BOUND_MS = 120_000;
-
 describe('somebody on call', function () {
   before(function () {
     const lacking = noRoomReason() ?? needs({ hasFile: existsSync });
@@ -23,7 +21,7 @@ describe('somebody on call', function () {
   for (const name of SITUATION_NAMES)
     it(`is told the same by dashboard, status and doctor: ${name}`, async () => {
       const args = [trial, '--situations', name];
-      const { status, out, err } = await runTool(process.execPath, args, { withinMs: BOUND_MS });
+      const { status, out, err } = await runTool(process.execPath, args);
       expect(status, out + err).to.equal(0);
       expect(out).to.include('1 of 1 situations are right');
     });

@@ -101,6 +101,7 @@ describe('the reports in the dashboard', function () {
   });
 
   it('open on a link that is slower than the attempts to connect', async () => {
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- The delay must outlast a timer of the page.
     await page.route('**/recording', (route) => pause(SLOW_LINK_MS).then(() => route.continue()));
     await go('Overview');
     await page.reload();

@@ -5,6 +5,7 @@ import type { Browser, Page } from 'playwright-core';
 
 import { CHROMIUM, clickAgain, openBrowser } from '../../support/browser.ts';
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
+import { PATIENCE_MS } from '../../support/processes/program.ts';
 import { hasTool } from '../../support/processes/tools.ts';
 import { DataPage } from '../../browser/data-page.ts';
 
@@ -29,7 +30,9 @@ describe('the dashboard, for a user whose login is not ASCII', function () {
     origin = `${host}:${httpPort}`;
     // The browser keeps this login, as it would one that was typed.
     const login = [USER, PASSWORD].map(encodeURIComponent).join(':');
-    page = await (await browser.newContext()).newPage();
+    const context = await browser.newContext();
+    context.setDefaultTimeout(PATIENCE_MS);
+    page = await context.newPage();
     await page.goto(`http://${login}@${origin}/status`);
     await page.goto(`http://${origin}/#data`);
     data = new DataPage(page);
@@ -59,7 +62,7 @@ describe('the dashboard, for a user whose login is not ASCII', function () {
   it('deletes no key on a double click', async () => {
     await data.open('kept');
     await data.panel.getByRole('button', { name: 'Delete key…' }).dblclick();
-    await data.panel.getByRole('button', { name: 'Delete for good' }).waitFor({ timeout: 5_000 });
+    await data.panel.getByRole('button', { name: 'Delete for good' }).waitFor();
     expect(await redis.exists('kept')).to.equal(1);
     await data.press('Delete for good');
     await page.getByText('Select a key').waitFor();

@@ -89,6 +89,15 @@ export class Application {
     this.#running = Promise.all(loops.map((round) => this.#repeat(round).catch(note)));
   }
 
+  /** Resolves when each kind of work has done as many more rounds as fit into this time at its pace. */
+  goOn(ms: number): Promise<void> {
+    const counts = (): readonly number[] => [this.#jobs.size, this.#rounds, this.#transfers];
+    const wanted = counts().map((count) => count + ms / this.#pace.tickMs);
+    return until('working', () => counts().every((count, at) => count >= (wanted[at] ?? 0)), {
+      now: () => this.#errors.join('\n'),
+    });
+  }
+
   /** The old server must be fenced: what has no reply yet is sent again. */
   switchTo(server: Address): void {
     this.#server = server;

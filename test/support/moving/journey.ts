@@ -7,7 +7,7 @@ import { statusUnderLoad } from './trial.ts';
 import { type Address, formatAddress } from '../../../src/common/address.ts';
 import { ClusterProcesses, HOST } from '../processes/cluster-processes.ts';
 import { piazzaServers, removeAll } from '../processes/piazza-servers.ts';
-import { pause, Program } from '../processes/program.ts';
+import { Program } from '../processes/program.ts';
 import { type RealRedis, startServer } from '../processes/real-redis.ts';
 import { Application, type Pace } from './application.ts';
 import { manualStep } from '../manual-step.ts';
@@ -61,7 +61,7 @@ export async function travel(journey: Journey): Promise<void> {
     await application.start();
     for (const [index, leg] of legs.entries())
       await move(leg, join(cluster.dir, `move-${index}`), application, journey);
-    await pause(journey.quietMs);
+    await application.goOn(journey.quietMs);
     await application.expectAllWell();
     journey.tell(
       `${application.figures}: each job was done once, each counter is exact, no session was lost`,
@@ -97,10 +97,10 @@ async function move(leg: Leg, dir: string, application: Application, journey: Jo
   };
   const steps = stepsOf(leg, dir);
   try {
-    await pause(quietMs);
+    await application.goOn(quietMs);
     await client(...steps.follow).line('caught up');
     tell(`${title}: caught up`);
-    await pause(quietMs);
+    await application.goOn(quietMs);
     const comparison = client(...steps.compare.args);
     const { status } = await comparison.ended;
     expect(status, 'the status of compare').to.equal(statusUnderLoad(comparison.errors.join()));

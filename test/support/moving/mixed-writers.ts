@@ -1,7 +1,7 @@
 /** An application that writes all types at a steady rate, prolongs sessions that live for 2 s, and knows what its counters must be. */
 import type { Cluster, Redis } from 'ioredis';
 
-import { pause } from '../processes/program.ts';
+import { pause, until } from '../processes/program.ts';
 
 const GROUPS = 200;
 const TICK_MS = 10;
@@ -62,6 +62,14 @@ export class MixedWriters {
     // There they would pass the fence, and keep the move from being cut over.
     this.#usesScripts = !(await this.#client.info('server')).includes('redis_version:6.');
     this.#running = this.#run(perSecond);
+  }
+
+  /** Resolves when so many more writes have been acknowledged. */
+  goOn(writes: number): Promise<void> {
+    const wanted = this.acknowledged + writes;
+    return until('written', () => this.acknowledged >= wanted, {
+      now: () => this.errors.slice(0, 5).join('\n'),
+    });
   }
 
   stop(): Promise<void> {

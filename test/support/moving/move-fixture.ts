@@ -8,7 +8,7 @@ import { ClusterProcesses, HOST } from '../processes/cluster-processes.ts';
 import type { Program } from '../processes/program.ts';
 import type { ToolEnd } from '../processes/tools.ts';
 import { OldRedis, type OldRedisOptions } from './old-redis.ts';
-import { runClient, startClient } from './trial.ts';
+import { LONG_PAUSE, runClient, startClient } from './trial.ts';
 
 export class MoveFixture {
   cluster!: ClusterProcesses;
@@ -58,9 +58,8 @@ export class MoveFixture {
     return program;
   }
 
-  /** Another suite may share the processors, so it allows a long pause. */
   cutOver(...args: readonly string[]): Promise<ToolEnd> {
-    return this.run('move-in', '--dir', this.spool, '--cut-over', '--pause', '20', ...args);
+    return this.run('move-in', '--dir', this.spool, '--cut-over', ...LONG_PAUSE, ...args);
   }
 
   run(...args: readonly string[]): Promise<ToolEnd> {

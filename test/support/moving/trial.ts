@@ -8,7 +8,7 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import { type ClusterProcesses, HOST } from '../processes/cluster-processes.ts';
-import { pause, Program, programFile, until } from '../processes/program.ts';
+import { PATIENCE_MS, Program, programFile, until } from '../processes/program.ts';
 import { runTool, type ToolEnd } from '../processes/tools.ts';
 import { MixedWriters } from './mixed-writers.ts';
 import type { OldRedis } from './old-redis.ts';
@@ -17,11 +17,11 @@ export interface Trial {
   readonly old: OldRedis;
   readonly cluster: ClusterProcesses;
   readonly perSecond: number;
-  /** How often each of the three faults happens, and the time after each. */
+  /** How often each of the three faults happens, and for how long at the full rate the writers go on after each. */
   readonly faults: number;
   readonly quietMs: number;
-  /** For how long the cut-over may hold writers; by default what the manual promises. */
-  readonly standstillMsMax?: number;
+  /** For how long the cut-over may hold writers. */
+  readonly pauseMs?: number;
   /** Further options of move-in. */
   readonly options?: readonly string[];
   /** Which clients of `old` are the move's, as for CLIENT KILL; by default its replicas. */
@@ -29,7 +29,11 @@ export interface Trial {
   readonly tell: (line: string) => void;
 }
 
+/** What the manual promises. */
 const STANDSTILL_MS_MAX = 3_000;
+
+/** Lets a cut-over hold writers for as long as any machine needs. */
+export const LONG_PAUSE = ['--pause', `${PATIENCE_MS / 1_000}`];
 
 export const runClient = (port: number, ...args: readonly string[]): Promise<ToolEnd> =>
   runTool(process.execPath, [programFile('piazza-client'), '-p', `${port}`, ...args]);
@@ -38,7 +42,7 @@ export const startClient = (port: number, ...args: readonly string[]): Program =
   new Program('piazza-client', ['-p', `${port}`, ...args]);
 
 export async function moveInUnderLoad(trial: Trial): Promise<void> {
-  const { old, cluster, tell, options = [], standstillMsMax = STANDSTILL_MS_MAX } = trial;
+  const { old, cluster, tell, options = [], pauseMs = STANDSTILL_MS_MAX } = trial;
   const { port } = cluster.ports;
   const dir = ['--dir', join(cluster.dir, 'spool')];
   const writers = new MixedWriters(old.client());
@@ -51,24 +55,22 @@ export async function moveInUnderLoad(trial: Trial): Promise<void> {
   try {
     await writers.start(trial.perSecond);
     const beganMs = performance.now();
-    await pause(trial.quietMs);
+    await writers.goOn(quietWritesOf(trial));
     await start(...old.optionsAs('from'), ...options).line('caught up');
     tell('caught up');
-    for (let count = 0; count < trial.faults; count += 1) await disturb(trial, starts, start);
+    for (let count = 0; count < trial.faults; count += 1) await disturb(trial, writers, { starts, start });
     await expectEqual(trial, 'under load');
     tell(
       `${Math.round((1_000 * writers.acknowledged) / (performance.now() - beganMs))} writes a second so far`,
     );
     const [cutOver, stillMs] = await Promise.all([
-      runClient(port, 'move-in', ...dir, '--cut-over', '--pause', `${standstillMsMax / 1_000}`).then(
-        expectDone,
-      ),
+      runClient(port, 'move-in', ...dir, '--cut-over', '--pause', `${pauseMs / 1_000}`).then(expectDone),
       standstill(piazza, writers),
     ]);
     tell(
       `${cutOver.split('\n').find((line) => line.startsWith('cut over'))}; writers stood still for ${Math.round(stillMs)} ms`,
     );
-    expect(stillMs).to.be.below(standstillMsMax);
+    expect(stillMs).to.be.below(pauseMs);
     expect((await starts[0]?.ended)?.status, starts[0]?.tail).to.equal(0);
     await writers.stop();
     await expectEqual(trial, 'after the cut-over');
@@ -84,19 +86,23 @@ export async function moveInUnderLoad(trial: Trial): Promise<void> {
   }
 }
 
+const quietWritesOf = ({ perSecond, quietMs }: Trial): number => (perSecond * quietMs) / 1_000;
+
 async function disturb(
-  { old, cluster, quietMs, tell, links = ['TYPE', 'replica'] }: Trial,
-  starts: readonly Program[],
-  start: () => Program,
+  trial: Trial,
+  writers: MixedWriters,
+  { starts, start }: { readonly starts: readonly Program[]; readonly start: () => Program },
 ): Promise<void> {
+  const { old, cluster, tell, links = ['TYPE', 'replica'] } = trial;
+  const writes = quietWritesOf(trial);
   const cut = await Promise.all(old.nodes.map((node) => node.call('CLIENT', 'KILL', ...links)));
   tell(`links that were cut: ${cut.join(', ')}`);
-  await pause(quietMs);
+  await writers.goOn(writes);
   const { owner } = await cluster.where('{group 0}counter');
   await cluster.kill(owner.id);
   tell(`the owner ${owner.id} is killed`);
   // The client dies while its batches wait for the failover.
-  await pause(quietMs / 10);
+  await writers.goOn(writes / 10);
   await starts[0]?.kill();
   tell('the client is killed');
   await start().line('caught up');
@@ -104,7 +110,7 @@ async function disturb(
   await cluster.reach('healed', ({ state }) => state === 'healthy');
   // Partitions move back to it during all that follows.
   await cluster.startSlave(owner.id);
-  await pause(quietMs);
+  await writers.goOn(writes);
 }
 
 /** The status of a `compare` that has printed this and found no difference. */

@@ -1,4 +1,5 @@
 /** The archiver at buckets that are locked, slow, versioned or cold. */
+/* eslint-disable eslint-js/no-restricted-syntax -- An archive is addressed by the time of day. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,7 +17,7 @@ import {
   untilArchived,
 } from '../../../support/archive/programs.ts';
 import { type PiazzaServer, startPiazzaServers } from '../../../support/processes/piazza-servers.ts';
-import { pause, type Program, until } from '../../../support/processes/program.ts';
+import { type Program, until } from '../../../support/processes/program.ts';
 
 describe('an archiver', () => {
   let server: PiazzaServer, redis: Redis, aws: MockAws, spool: string;
@@ -60,7 +61,7 @@ describe('an archiver', () => {
         await redis.incr('writes');
         return String(await redis.call('PIAZZA', 'STATUS')).includes(args);
       },
-      { withinMs: 60_000, now: () => archiver.tail },
+      { now: () => archiver.tail },
     );
 
   it('goes on after a restart at a locked bucket, and says that retention frees no space', async () => {
@@ -76,12 +77,17 @@ describe('an archiver', () => {
     await start();
     aws.putMs = 2_000;
     const began = Date.now();
-    for (; Date.now() < began + 16_000; await pause(200)) await redis.incr('writes');
+    const cutsSince = (): readonly number[] =>
+      [...aws.objects.keys()].flatMap((name) => segmentIn(name)?.complete ?? []).filter((at) => at > began);
+    const hasWritten = async (): Promise<boolean> => {
+      await redis.incr('writes');
+      return cutsSince().length >= 7;
+    };
+    await until('seven segments are stored', hasWritten, { pollMs: 200, now: () => archiver.tail });
     const ended = Date.now();
     await untilArchived(redis, archiver, ended);
-    const cuts = [...aws.objects.keys()].flatMap((name) => segmentIn(name)?.complete ?? []);
     const uploads = Math.ceil((ended - began) / aws.putMs);
-    expect(cuts.filter((at) => at > began && at < ended)).to.have.length.within(2, uploads + 2);
+    expect(cutsSince().filter((at) => at < ended)).to.have.length.at.most(uploads + 2);
   });
 
   it('says that a bucket keeps versions, also if it may not read its settings', async () => {

@@ -1,4 +1,5 @@
 /** `piazza-archive` as an operator runs it: at one `piazza-server` into a directory, and at a ring into MinIO. */
+/* eslint-disable eslint-js/no-restricted-syntax -- An archive is addressed by the time of day. */
 import { randomBytes } from 'node:crypto';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -122,7 +122,7 @@ class Writers {
       const before = readdirSync(dir);
       await Promise.all(cluster.ids.map((id) => cluster.kill(id)));
       await cluster.reach('unavailable', ({ state }) => state === 'unavailable');
-      const made = await backup(join(dir, 'lost.rdb'), '--timeout', '500');
+      const made = await backup(join(dir, 'lost.rdb'), '--timeout', '10000');
       expect(made.status).to.not.equal(0);
       expect(made.err).to.match(/^CLUSTERDOWN .*partition/);
       expect(readdirSync(dir)).to.deep.equal(before);

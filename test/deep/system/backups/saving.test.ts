@@ -9,6 +9,7 @@ import { Redis } from 'ioredis';
 import { newReader } from '../../../../src/transfer/files/dump-file.ts';
 import { DumpWriter } from '../../../../src/redis/dumps/writer.ts';
 import { askOnce } from '../../../support/clients/asking.ts';
+import { PATIENT } from '../../../support/processes/patient.ts';
 import {
   type PiazzaServer,
   piazzaServers,
@@ -16,6 +17,8 @@ import {
   startPiazzaServers,
 } from '../../../support/processes/piazza-servers.ts';
 import { until } from '../../../support/processes/program.ts';
+
+const LEASE_MS = Number(PATIENT[PATIENT.indexOf('--lease') + 1]);
 
 const ask = ({ host, port }: PiazzaServer, ...commands: readonly string[]): Promise<string> =>
   askOnce({ host, port }, ...commands);
@@ -123,6 +126,7 @@ describe('the last dump of piazza-server', () => {
       while (isWriting()) {
         const reply = await ask(server, `INCR n${at}`).catch(() => 'refused');
         if (reply.startsWith(':')) counts[at] = Number(reply.slice(1));
+        // eslint-disable-next-line eslint-js/no-restricted-syntax -- The pause only spares the processors while connections are refused.
         await pause(2);
       }
     });
@@ -162,9 +166,14 @@ describe('the last dump of piazza-server', () => {
     await said(waiting, 'the last dump waits');
     expect(await ask(waiting, 'SET order late')).to.equal('closed');
     expect(await ask(waiting, 'AUTH (server) wrong', 'SET order late')).to.equal('closed');
-    const shutDown = ask(other, 'SHUTDOWN NOSAVE');
+    let isClosed = false;
+    const shutDown = ask(other, 'SHUTDOWN NOSAVE').finally(() => (isClosed = true));
     await said(other, 'waiting until the other stopping machines');
-    expect(await Promise.race([shutDown, pause(100, 'open')])).to.equal('open');
+    expect([await ask(other, 'PING'), await backups.ping(), isClosed]).to.deep.equal([
+      'closed',
+      'PONG',
+      false,
+    ]);
     for (const name of names) await backups.call('PIAZZA', 'SNAPSHOT', 'CLOSE', 0, String(name));
     backups.disconnect();
     expect([await stopped, await shutDown, savedAt(waiting)]).to.deep.equal([0, 'closed', 'order=new']);
@@ -179,8 +188,8 @@ describe('the last dump of piazza-server', () => {
     await redis.mset('a', 1, 'b', 2);
     redis.disconnect();
     await Promise.all(others.map((other) => other.kill()));
-    // Once the leases have ended, the others might be going on without this machine.
-    await pause(1_500);
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- Once the leases have ended, the others might be going on without this machine.
+    await pause(LEASE_MS + 1_000);
     expect(await last.stop(), last.program.tail).to.equal(1);
     expect(last.program.errors.at(-1)).to.include('may lack writes');
 

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import { ClusterProcesses, HOST } from '../../../support/processes/cluster-processes.ts';
-import { pause } from '../../../support/processes/program.ts';
+import { PATIENCE_MS, until } from '../../../support/processes/program.ts';
 import { runTool, toolOutput } from '../../../support/processes/tools.ts';
 
 interface Library {
@@ -16,8 +16,7 @@ interface Library {
   readonly script: string;
 }
 
-/** How long a copy may lag behind what is committed. */
-const COPY_LAG_MS = 1_000;
+const PATIENCE_SECONDS = PATIENCE_MS / 1_000;
 
 const PYTHON = '/usr/bin/python3';
 
@@ -131,7 +130,7 @@ def whole():
     except (redis.RedisError, IndexError): return False
 print('all' if whole() and whole() else 'not all')
 os.kill(PID, 9)
-end = time.time() + 20
+end = time.time() + ${PATIENCE_SECONDS}
 while not whole() and time.time() < end: time.sleep(0.1)
 print('all again' if whole() else 'not all again')
 `,
@@ -141,7 +140,7 @@ print('all again' if whole() else 'not all again')
     run: ['php', '-r'] as const,
     probe: 'exit(extension_loaded("redis") ? 0 : 1);',
     script: `
-$c = new RedisCluster(null, ["HOST:PORT"], 1.5, 1.5);
+$c = new RedisCluster(null, ["HOST:PORT"], ${PATIENCE_SECONDS}, ${PATIENCE_SECONDS});
 $c->setOption(RedisCluster::OPT_SLAVE_FAILOVER, RedisCluster::FAILOVER_${mode});
 function whole($c) {
   try { for ($n = 0; $n < 100; $n++) if ($c->get("copied:$n") !== "copied:$n") return false; }
@@ -150,7 +149,7 @@ function whole($c) {
 }
 echo whole($c) && whole($c) ? "all" : "not all", "\n";
 exec("kill -9 PID");
-$end = microtime(true) + 20;
+$end = microtime(true) + ${PATIENCE_SECONDS};
 while (!whole($c) && microtime(true) < $end) usleep(100000);
 echo whole($c) ? "all again" : "not all again", "\n";
 `,
@@ -193,7 +192,7 @@ import redis
 c = redis.Redis('HOST', PORT, client_name='me')
 s = c.pubsub()
 s.subscribe('a', 'b')
-s.get_message(timeout=5)
+s.get_message(timeout=${PATIENCE_SECONDS})
 print(*[c.client_info()[f] for f in ['name', 'idle', 'multi', 'qbuf', 'oll', 'omem', 'cmd']])
 print(*[(o['flags'], o['sub'], o['redir']) for o in c.client_list() if o['name'] == 'me' and o['sub'] != '0'])
 try: c.execute_command('AUTH', 'nobody', 'x')
@@ -207,6 +206,17 @@ except redis.ResponseError: print(c.acl_log()[0]['client-info']['cmd'])
     }
   });
 
+  /** Whether each key is read at its owner and at a copy. The third slave redirects. */
+  async function areCopied(keys: readonly string[]): Promise<boolean> {
+    const found = cluster.ids.map(async (id) => {
+      const slave = new Redis(cluster.location(id).port, HOST);
+      const replies = await slave.pipeline([['readonly'], ...keys.map((key) => ['get', key])]).exec();
+      slave.disconnect();
+      return replies.filter(([, value]) => keys.includes(value as string));
+    });
+    return (await Promise.all(found)).flat().length === 2 * keys.length;
+  }
+
   for (const library of READING_LIBRARIES) {
     it(`read from copies, also when a slave is killed: ${library.name}`, async function () {
       if (!(await isThere(library))) this.skip();
@@ -214,7 +224,7 @@ except redis.ResponseError: print(c.acl_log()[0]['client-info']['cmd'])
       const keys = Array.from({ length: 100 }, (_, number) => `copied:${number}`);
       await Promise.all(keys.map((key) => writer.set(key, key)));
       writer.disconnect();
-      await pause(COPY_LAG_MS);
+      await until('the copies have all keys', () => areCopied(keys));
       const before = await cluster.readsAsFollower('s1');
       const { run, script } = library;
       const [program, option] = run;

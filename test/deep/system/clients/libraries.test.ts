@@ -7,13 +7,10 @@ import { createClient, createCluster } from 'redis';
 
 import { slotOf } from '../../../../src/common/slot.ts';
 import { type ClusterProcesses, HOST } from '../../../support/processes/cluster-processes.ts';
-import { pause, until } from '../../../support/processes/program.ts';
+import { until } from '../../../support/processes/program.ts';
 import { sharedCluster } from '../../../support/processes/shared-cluster.ts';
 
 const MIB = 1_048_576;
-
-/** How long a copy may lag behind what is committed. */
-const COPY_LAG_MS = 1_000;
 
 describe('with default options', () => {
   let cluster: ClusterProcesses;
@@ -68,11 +65,12 @@ describe('with default options', () => {
       it('sees keys expire', async () => {
         const client = make();
         const key = `${title}:expires`;
-        await client.set(key, 'soon', 'EX', 100);
-        expect(await client.ttl(key)).to.be.within(98, 100);
+        await client.set(key, 'soon', 'EX', 1_000);
+        expect(await client.ttl(key)).to.be.within(800, 1_000);
+        expect(await client.pexpire(key, 500_000)).to.equal(1);
+        expect(await client.pttl(key)).to.be.within(300_000, 500_000);
         expect(await client.pexpire(key, 300)).to.equal(1);
-        expect(await client.pttl(key)).to.be.within(1, 300);
-        await until('expired', async () => (await client.get(key)) === null, { withinMs: 2_000 });
+        await until('expired', async () => (await client.get(key)) === null);
         expect(await client.exists(key)).to.equal(0);
         expect(await client.ttl(key)).to.equal(-2);
       });
@@ -145,13 +143,12 @@ describe('with default options', () => {
 
   it('READONLY has a copy answer, and READWRITE sends to the owner again', async () => {
     await single().set('turned', 'value');
-    await pause(COPY_LAG_MS);
     const { owner, copies } = await cluster.where('turned');
     const copy = single(copies[0]?.port);
     const moved = new RegExp(`MOVED \\d+ ${HOST}:${owner.port}`);
     expect(await copy.get('turned').catch(String)).to.match(moved);
     expect(await copy.readonly()).to.equal('OK');
-    expect(await copy.get('turned')).to.equal('value');
+    await until('the copy has it', async () => (await copy.get('turned')) === 'value');
     expect(await copy.set('turned', 'other').catch(String)).to.match(moved);
     expect(await copy.readwrite()).to.equal('OK');
     expect(await copy.get('turned').catch(String)).to.match(moved);
@@ -162,9 +159,11 @@ describe('with default options', () => {
     client.on('error', () => undefined);
     ends.push(() => client.destroy());
     await client.connect();
-    expect(await client.set('node-redis', 'one', { expiration: { type: 'EX', value: 100 } })).to.equal('OK');
+    expect(await client.set('node-redis', 'one', { expiration: { type: 'EX', value: 1_000 } })).to.equal(
+      'OK',
+    );
     expect(await client.get('node-redis')).to.equal('one');
-    expect(await client.ttl('node-redis')).to.be.within(98, 100);
+    expect(await client.ttl('node-redis')).to.be.within(800, 1_000);
     expect(await Promise.all([client.incr('node-redis:n'), client.incr('node-redis:n')])).to.deep.equal([
       1, 2,
     ]);

@@ -75,10 +75,10 @@ describe('scripts of packages, while the owner of their keys is killed', () => {
 
   it('redlock lets one in at a time', () =>
     withKill(async (kill) => {
-      const redlock = new Redlock([redis], { retryCount: 1_000, retryDelay: 20 });
+      const redlock = new Redlock([redis], { retryCount: -1, retryDelay: 20 });
       let turns = 0;
       const total = await count('red', async (work) => {
-        const held = await redlock.lock('locks:red', 20_000);
+        const held = await redlock.lock('locks:red', 3_600_000);
         if ((turns += 1) === WORKERS) await kill();
         await work();
         await held.unlock();
@@ -106,11 +106,11 @@ describe('scripts of packages, while the owner of their keys is killed', () => {
 
   it('rate-limiter-flexible and rate-limit-redis count exactly', () =>
     withKill(async (kill) => {
-      const limiter = new RateLimiterRedis({ storeClient: redis, points: 15, duration: 60 });
+      const limiter = new RateLimiterRedis({ storeClient: redis, points: 15, duration: 3_600 });
       const store = new RedisStore({
         sendCommand: (command: string, ...args: string[]) => redis.call(command, ...args) as Promise<number>,
       });
-      store.init({ windowMs: 60_000 } as never);
+      store.init({ windowMs: 3_600_000 } as never);
       const ask = () =>
         Promise.all([
           limiter.consume('ann').then(

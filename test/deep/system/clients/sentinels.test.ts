@@ -11,7 +11,7 @@ import { Authority } from '../../../support/certificates.ts';
 import { ClusterProcesses, HOST } from '../../../support/processes/cluster-processes.ts';
 import { Conversation } from '../../../support/clients/conversation.ts';
 import { freePort } from '../../../support/processes/free-port.ts';
-import { Program, until } from '../../../support/processes/program.ts';
+import { PATIENCE_MS, Program, until } from '../../../support/processes/program.ts';
 import { runTool, toolOutput } from '../../../support/processes/tools.ts';
 
 const PYTHON = '/usr/bin/python3';
@@ -19,8 +19,8 @@ const PYTHON = '/usr/bin/python3';
 /** Counts to 100, and may kill its server at 50. Prints how often a count came back that was no higher. */
 const COUNTING = `
 import os, redis, redis.sentinel, time
-c = redis.sentinel.Sentinel([SENTINELS], socket_timeout=5, password=PASSWORD).master_for('mymaster')
-last, odd, end = 0, 0, time.time() + 30
+c = redis.sentinel.Sentinel([SENTINELS], socket_timeout=${PATIENCE_MS / 1_000}, password=PASSWORD).master_for('mymaster')
+last, odd, end = 0, 0, time.time() + ${PATIENCE_MS / 1_000}
 while last < 100 and time.time() < end:
     try: count = c.incr('python')
     except redis.RedisError: time.sleep(0.1); continue

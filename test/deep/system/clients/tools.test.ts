@@ -10,7 +10,7 @@ import {
   type SlaveLocation,
 } from '../../../support/processes/cluster-processes.ts';
 import { freePort } from '../../../support/processes/free-port.ts';
-import { until } from '../../../support/processes/program.ts';
+import { PATIENCE_MS, until } from '../../../support/processes/program.ts';
 import { sharedCluster } from '../../../support/processes/shared-cluster.ts';
 import { hasTool, runTool, toolOutput } from '../../../support/processes/tools.ts';
 
@@ -123,7 +123,7 @@ describe('against a real cluster', function () {
     /** By name, with labels; those that are more than 0. */
     async function metricsOf(exporter: number, port: number): Promise<readonly string[]> {
       const url = `http://${HOST}:${exporter}/scrape?target=redis://${HOST}:${port}`;
-      const text = await (await fetch(url, { signal: AbortSignal.timeout(10_000) })).text();
+      const text = await (await fetch(url, { signal: AbortSignal.timeout(PATIENCE_MS) })).text();
       return [...text.matchAll(/^(redis_[^ ]+) (\S+)$/gm)]
         .filter(([, , value]) => Number(value) > 0)
         .map(([, name]) => name ?? '');

@@ -82,7 +82,7 @@ for (const count of [1, 3])
       const { db0 } = fieldsIn(String(replies?.[2]?.[1]));
       expect(db0).to.match(/^keys=2,expires=1,/);
       expect(ttlIn(db0)).to.be.within(900_000, 1_000_000);
-      await connect(there).multi().persist('b').select(3).set('c', 1, 'EX', 50).exec();
+      await connect(there).multi().persist('b').select(3).set('c', 1, 'EX', 5_000).exec();
       const lines = await sameAtAll(['INFO', 'keyspace'], (info) =>
         String(info).replace(/avg_ttl=[1-9]\d*/, 'avg_ttl=some'),
       );
@@ -94,7 +94,7 @@ for (const count of [1, 3])
 
     it('count the hashes whose fields expire', async () => {
       const client = connect(here);
-      await client.multi().select(5).hset('h', 'f', 1).call('HEXPIRE', 'h', 100, 'FIELDS', 1, 'f').exec();
+      await client.multi().select(5).hset('h', 'f', 1).call('HEXPIRE', 'h', 5_000, 'FIELDS', 1, 'f').exec();
       await client.swapdb(5, 6);
       expect(await fieldAtAll('db6')).to.equal('keys=1,expires=0,avg_ttl=0,keys_with_volatile_items=1');
       await client.multi().select(6).call('HPERSIST', 'h', 'FIELDS', 1, 'f').exec();

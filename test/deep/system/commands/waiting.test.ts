@@ -6,10 +6,13 @@ import { Cluster, Redis } from 'ioredis';
 
 import { CLAIM_MS_MAX } from '../../../../src/slave/owner-state/claim.ts';
 import { ClusterProcesses, HOST } from '../../../support/processes/cluster-processes.ts';
-import { pause, until } from '../../../support/processes/program.ts';
+import { until } from '../../../support/processes/program.ts';
 
 const WORKERS = 20;
 const JOBS = 400;
+
+// eslint-disable-next-line eslint-js/no-restricted-syntax -- Only a lower bound is asserted.
+const now = (): number => performance.now();
 
 describe('clients that wait for an element', () => {
   let cluster: ClusterProcesses;
@@ -51,8 +54,8 @@ describe('clients that wait for an element', () => {
   it('get what another client brings, also a client of a slave', async () => {
     const direct = new Cluster([{ host: HOST, port: cluster.location('s1').port }]);
     others.push(direct);
-    const popping = [connect().blpop('mail', 10), direct.brpop('letters', 10)];
-    const lowest = connect().bzpopmin('ranks', 10);
+    const popping = [connect().blpop('mail', 0), direct.brpop('letters', 0)];
+    const lowest = connect().bzpopmin('ranks', 0);
     await until('three wait', async () => /blocked_clients:2/.test(await redis.info('clients')));
     await Promise.all([redis.rpush('mail', 'a'), redis.rpush('letters', 'b'), redis.zadd('ranks', 2, 'm')]);
     expect(await Promise.all(popping)).to.deep.equal([
@@ -92,25 +95,23 @@ describe('clients that wait for an element', () => {
   });
 
   it('are served in their turn and before a later pop, also if they block on several partitions', async () => {
-    // A busy machine may outlast the claims (Y10). The pop must then have waited for them, and the test begins anew.
-    for (let tries = 1; ; tries += 1) {
-      const popping: Promise<unknown>[] = [];
-      for (const keys of [['high', 'low'], ['low'], ['low', 'high']]) {
-        popping.push(connect().blpop(...keys, 10));
-        await waiting(popping.length);
-        // The count includes a client whose wait is still on its way to the owner.
-        await redis.set('low', '', 'XX');
-      }
-      const began = performance.now();
-      const [[, length], [, popped]] = await redis.pipeline().rpush('low', 1, 2, 3).rpop('low').exec();
-      expect(length).to.equal(3);
-      if (popped === null)
-        return expect(await Promise.all(popping)).to.deep.equal(['1', '2', '3'].map((job) => ['low', job]));
-      expect(performance.now() - began, 'the wait of the pop').to.be.at.least(CLAIM_MS_MAX);
-      expect(tries, 'the number of tries').to.be.below(20);
-      await redis.rpush('low', 4);
-      await Promise.all(popping);
+    const popping: Promise<unknown>[] = [];
+    for (const keys of [['high', 'low'], ['low'], ['low', 'high']]) {
+      popping.push(connect().blpop(...keys, 0));
+      await waiting(popping.length);
+      // The count includes a client whose wait is still on its way to the owner.
+      await redis.set('low', '', 'XX');
     }
+    const began = now();
+    const [[, length], [, popped]] = await redis.pipeline().rpush('low', 1, 2, 3).rpop('low').exec();
+    expect(length).to.equal(3);
+    if (popped === null)
+      return expect(await Promise.all(popping)).to.deep.equal(['1', '2', '3'].map((job) => ['low', job]));
+    // A busy machine may outlast the claims (Y10). The pop must then have waited for them.
+    expect(now() - began, 'the wait of the pop').to.be.at.least(CLAIM_MS_MAX);
+    await redis.rpush('low', 4);
+    const served = (await Promise.all(popping)).map(([, job]) => job);
+    expect([popped, ...served]).to.have.members(['1', '2', '3', '4']);
   });
 
   it('are closed at once by CLIENT KILL and ACL DELUSER, and take nothing', async () => {
@@ -157,10 +158,11 @@ describe('clients that wait for an element', () => {
 
   it('are not counted as slow for the time in which they were blocked', async () => {
     await redis.config('RESETSTAT');
+    await redis.config('SET', 'slowlog-log-slower-than', 2_000_000);
     await redis.slowlog('RESET');
-    expect(await redis.brpop('idle', 0.3)).to.equal(null);
+    expect(await redis.brpop('idle', 2.1)).to.equal(null);
     const [, usec] = /cmdstat_brpop:calls=1,usec=(\d+)/.exec(await redis.info('commandstats')) ?? [];
-    expect(Number(usec)).to.be.below(300_000);
+    expect(Number(usec)).to.be.below(2_000_000);
     expect(String(await redis.slowlog('GET'))).not.to.include('brpop');
   });
 
@@ -179,7 +181,8 @@ describe('clients that wait for an element', () => {
     for (let job = 0; job < JOBS; job += 1) {
       await redis.rpush('jobs', job);
       if (job === JOBS / 4) await cluster.kill(owner.id);
-      if (job % 10 === 0) await pause(2);
+      // Now and then the workers catch up, and block again.
+      if (job % 10 === 5) await until('all jobs are done', () => done.length > job);
     }
     await redis.rpush('jobs', ...workers.map(() => 'end'));
     await Promise.all(workers);

@@ -115,7 +115,7 @@ describe('the files of a Redis in the directory', () => {
 
   it('are loaded although an application already writes at a machine without files', async () => {
     // The founding waits one failure timeout for the next slave, which must be enough for the holder's start.
-    servers = piazzaServers(3, ['--failure-timeout', '4000']);
+    servers = piazzaServers(3, ['--failure-timeout', '20000', '--lease', '2500']);
     const [bare, holder, last] = servers as [PiazzaServer, PiazzaServer, PiazzaServer];
     writeFileSync(dumpAt(holder), dumpOf(1, '5'));
     await bare.start();

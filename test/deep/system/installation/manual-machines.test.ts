@@ -8,10 +8,13 @@ import { expect } from 'chai';
 
 import { askOnce } from '../../../support/clients/asking.ts';
 import { type ManualStep, manualStep } from '../../../support/manual-step.ts';
+import { keepDefaultTimings } from '../../../support/processes/patient.ts';
 import { type PiazzaServer, piazzaServers, removeAll } from '../../../support/processes/piazza-servers.ts';
 import { until } from '../../../support/processes/program.ts';
 import { describeWith, redis8 } from '../../../support/processes/real-redis.ts';
 import { toolOutput } from '../../../support/processes/tools.ts';
+
+keepDefaultTimings();
 
 /** By default, the replica of a stopped machine is rebuilt only after a minute. */
 const SHORT_GRACE = ['--rejoin-grace', '10000'];
@@ -45,7 +48,7 @@ async function untilSafe(server: PiazzaServer, section: string): Promise<void> {
     said = text;
     return status === 200 && output.test(text);
   };
-  await until('safe', isSafe, { withinMs: 60_000, now: () => said });
+  await until('safe', isSafe, { now: () => said });
 }
 
 /** Starts a server with the section's command, in which `list` stands for the page's addresses. */
@@ -128,9 +131,7 @@ describe("the manual's steps", () => {
     await startWithKey(servers, section);
     await Promise.all([old.kill(), removeAll(emptied)]);
     await Promise.all(emptied.map((server) => server.start()));
-    await until('founded', async () => (await askOnce(first, 'MSET key new later new last new')) === '+OK', {
-      withinMs: 60_000,
-    });
+    await until('founded', async () => (await askOnce(first, 'MSET key new later new last new')) === '+OK');
     await old.start().catch(String);
     await until('refused', () => old.program.isOver, { now: () => old.program.tail });
 

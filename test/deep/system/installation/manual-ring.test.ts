@@ -67,7 +67,7 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
   async function untilPrinted({ line, output }: Pick<ManualStep, 'line' | 'output'>): Promise<void> {
     let said = '';
     const isPrinted = async (): Promise<boolean> => output.test((said = await run(line)));
-    await until(line, isPrinted, { withinMs: 90_000, pollMs: 250, now: () => `${said}\n${story()}` });
+    await until(line, isPrinted, { pollMs: 250, now: () => `${said}\n${story()}` });
   }
 
   const ask = (command: string, host = '127.0.0.1', port = 7000): Promise<string> =>
@@ -78,7 +78,7 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
     const isThere = async (): Promise<boolean> =>
       holds((status = decodeStatus(await ask('PIAZZA STATUS', host))));
     const now = (): string => `${JSON.stringify(status)}\n${story()}`;
-    await until(what, isThere, { withinMs: 60_000, pollMs: STATUS_POLL_MS, now });
+    await until(what, isThere, { pollMs: STATUS_POLL_MS, now });
     return status;
   }
 

@@ -128,7 +128,7 @@ describe('the tutorial', () => {
     expect(shop.tail).to.include(`\n${count} orders accepted, ${count} jobs completed`);
 
     const archiver = await start();
-    // The noted time is rounded down to a second, and must not be before the end of the base backup.
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- The noted time is rounded down to a second, and must not be before the end of the base backup.
     await pause(2_000);
     while (!left[0][0].includes(' dump ')) await run();
     await catchUp(archiver);

@@ -36,6 +36,7 @@ describe('a ring under load', () => {
       await Promise.all(commands.map((sent) => sent.catch((error: Error) => errors.push(error.message))));
       // In a pipeline over several partitions, the read would be part of a round.
       await redis.get(`a${turn}`).catch((error: Error) => errors.push(error.message));
+      // eslint-disable-next-line eslint-js/no-restricted-syntax -- The pause only keeps the load light.
       await pause(20);
     }
   }

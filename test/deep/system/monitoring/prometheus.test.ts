@@ -1,4 +1,5 @@
 /** What operators see of real clusters: in the status, and through Prometheus with the files of `deploy/monitoring`. */
+/* eslint-disable eslint-js/no-restricted-syntax -- The status has the times of day of backups and archives. */
 import { readFileSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -43,7 +44,7 @@ describe('three machines that Prometheus watches', function () {
   let servers: readonly PiazzaServer[] = [];
   let prometheus: Prometheus | undefined;
   let redis: Redis | undefined;
-  let backupAt = 0;
+  let [beforeBackup, backupAt] = [0, 0];
 
   const valuesOf = async (query: string): Promise<readonly number[]> =>
     (await prometheus.query(query)).map(({ value }) => Number(value[1]));
@@ -86,6 +87,7 @@ describe('three machines that Prometheus watches', function () {
     await redis.call('CF.COUNT', 'a', 'b').catch(() => undefined);
     await untilIs('piazza_last_backup_timestamp_seconds', 0);
     const backup = ['--connect', `${host}:${port}`, 'backup', join(dir, 'backup.rdb')];
+    beforeBackup = Date.now();
     await toolOutput(process.execPath, [programFile('piazza-client'), ...backup]);
     backupAt = (await statusAt(servers[0])).lastBackupAt;
     await untilIs('piazza_last_backup_timestamp_seconds', backupAt / 1_000);
@@ -111,7 +113,7 @@ describe('three machines that Prometheus watches', function () {
       expect(usage.fsyncMs).to.be.above(0);
       expect(usage.clockOffsetMs).to.be.within(-1_000, 1);
     }
-    expect(Date.now() - backupAt).to.be.within(0, 120_000);
+    expect(backupAt).to.be.within(beforeBackup, Date.now());
   });
 
   it('pass promtool, and count the clients and commands of their own port', async () => {

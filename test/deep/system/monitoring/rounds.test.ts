@@ -5,7 +5,7 @@ import { Redis } from 'ioredis';
 import { sha1 } from '../../../../src/common/util/sha1.ts';
 import { roundsText } from '../../../../src/status/text/rounds-text.ts';
 import { ClusterProcesses, HOST } from '../../../support/processes/cluster-processes.ts';
-import { pause, STATUS_POLL_MS, until } from '../../../support/processes/program.ts';
+import { STATUS_POLL_MS, until } from '../../../support/processes/program.ts';
 
 const NO_FAILOVER = ['--window', '20000', '--promise', '15000', '--request-timeout', '40000'];
 const SLOW = `redis.call('incr', KEYS[1]) redis.call('incr', KEYS[2])
@@ -14,6 +14,8 @@ const SLOW = `redis.call('incr', KEYS[1]) redis.call('incr', KEYS[2])
 describe('rounds, as operators see them', () => {
   let cluster: ClusterProcesses;
   let redis: Redis;
+  /** Keys in the order of their partitions. */
+  let places: { key: string; partition: number; owner: string; copies: string[] }[];
   /** A key at each slave. The first slave is the conductor. */
   let owned: readonly (readonly [slave: string, key: string])[];
 
@@ -24,16 +26,16 @@ describe('rounds, as operators see them', () => {
       slave: ['--durability', 'os'],
     });
     redis = new Redis(cluster.ports.port, HOST);
-    const keys = await Promise.all(
+    places = await Promise.all(
       Array.from({ length: 64 }, (_, at) => `k${at}`).map(async (key) => ({
         key,
         ...JSON.parse(`${await redis.call('PIAZZA', 'WHERE', key)}`),
       })),
     );
     owned = [
-      ...new Map(keys.sort((a, b) => a.partition - b.partition).map(({ owner, key }) => [owner, key])),
+      ...new Map(places.sort((a, b) => a.partition - b.partition).map(({ owner, key }) => [owner, key])),
     ];
-    expect([keys[0].partition, owned.length]).to.deep.equal([0, 3]);
+    expect([places[0].partition, owned.length]).to.deep.equal([0, 3]);
   });
 
   after(async () => {
@@ -48,11 +50,7 @@ describe('rounds, as operators see them', () => {
     let text = '';
     const holds = async (): Promise<boolean> =>
       pattern.test((text = roundsText(await cluster.status()) ?? ''));
-    await until(`a status with ${pattern}`, holds, {
-      withinMs: 6_000,
-      pollMs: STATUS_POLL_MS,
-      now: () => text,
-    });
+    await until(`a status with ${pattern}`, holds, { pollMs: STATUS_POLL_MS, now: () => text });
   }
 
   async function traced(
@@ -101,26 +99,15 @@ describe('rounds, as operators see them', () => {
     await until('a metric with the cause', async () => (await metrics()).includes(`cause="${cause}"`));
   });
 
-  it('leave an old seal while the conductor is paused', async () => {
-    const [[conductor], [silent, b], [, c]] = owned;
-    // The conductor must be paused after it has begun the round, and before it abandons it, as early as 250 ms
-    // later. A stall of either process misses that moment, and the scene is played again.
-    for (let tries = 1, isSeen = false; !isSeen; tries += 1) {
-      cluster.pause(silent);
-      const written = redis.mset(b, 3, c, 3);
-      await pause(120);
-      cluster.pause(conductor);
-      cluster.resume(silent);
-      try {
-        await untilStatusHas(/\d old seals?, of up to/);
-        isSeen = true;
-      } catch (error) {
-        if (tries === 5) throw error;
-      } finally {
-        cluster.resume(conductor);
-        await written;
-      }
-    }
+  it('leave an old seal while their decision cannot be committed', async () => {
+    // The decision is written to partition 0, so it waits for that one's copy. The sealed partitions do without that slave.
+    const [silent] = places[0].copies;
+    const spared = places.filter(({ owner, copies }) => ![owner, ...copies].includes(silent));
+    const [first, last] = [spared[0], spared.at(-1)];
+    expect(first.partition).to.be.below(last.partition);
+    cluster.pause(silent);
+    const seen = untilStatusHas(/\d old seals?, of up to/);
+    await Promise.all([redis.mset(first.key, 3, last.key, 3), seen.finally(() => cluster.resume(silent))]);
     await until('the seals have ended', async () =>
       (await redis.info('piazza')).includes('piazza_old_locks:0\r\n'),
     );

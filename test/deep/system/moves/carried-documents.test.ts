@@ -69,6 +69,7 @@ describe('JSON documents', () => {
     archiver = startArchiver('--connect', address, '--to', archive, '--dir', spool);
     await untilArchived(redis, archiver);
     await changeAll();
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- An archive is addressed by the time of day.
     await untilArchived(redis, archiver, Date.now() + 100);
     await archiver.kill();
     await archiveOutput('dump', dump, '--from', archive);

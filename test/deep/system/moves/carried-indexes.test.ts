@@ -1,7 +1,6 @@
 /** Search indexes and their aliases go wherever the data goes. */
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
@@ -9,6 +8,7 @@ import { Redis } from 'ioredis';
 import { encodeCommand } from '../../../../src/redis/resp/writer.ts';
 import { DumpWriter } from '../../../../src/redis/dumps/writer.ts';
 import { archiveOutput, startArchiver, untilArchived } from '../../../support/archive/programs.ts';
+import { LONG_PAUSE } from '../../../support/moving/trial.ts';
 import {
   type PiazzaServer,
   piazzaServers,
@@ -151,11 +151,13 @@ describe('search indexes', () => {
       );
       await untilArchived(redis, program);
       catalog = await call(server, 'FT.ALTER jobs SCHEMA ADD late TAG', 'FT._CATALOG');
-      const before = new Date(Date.now() + 500).toISOString();
-      await pause(1_000);
+      // eslint-disable-next-line eslint-js/no-restricted-syntax -- An archive is addressed by the time of day.
+      const before = Date.now() + 500;
+      await untilArchived(redis, program, before + 500);
       await call(server, 'FT.DROPINDEX jobs DD');
+      // eslint-disable-next-line eslint-js/no-restricted-syntax -- An archive is addressed by the time of day.
       await untilArchived(redis, program, Date.now() + 100);
-      await archiveOutput('dump', file, '--from', archive, '--at', before);
+      await archiveOutput('dump', file, '--from', archive, '--at', new Date(before).toISOString());
     } finally {
       redis.disconnect();
     }
@@ -238,7 +240,7 @@ describe('search indexes', () => {
     ]);
     await program.line('caught up');
     catalog = await call(server, 'FT.ALTER jobs SCHEMA ADD late TAG', 'FT.DROPINDEX notes', 'FT._CATALOG');
-    await client('move-out', '--dir', file, '--cut-over', '--pause', '30');
+    await client('move-out', '--dir', file, '--cut-over', ...LONG_PAUSE);
     expect(await program.line('the source stays fenced')).to.include(`--connect ${addressOf(server)}`);
     await expectAllAt(other);
     await call(other, 'FT.ALIASDEL work');

@@ -8,7 +8,7 @@ import { collections } from '../../../support/every-encoding.ts';
 import { type ManualStep, manualStep } from '../../../support/manual-step.ts';
 import { travel } from '../../../support/moving/journey.ts';
 import { OldRedis } from '../../../support/moving/old-redis.ts';
-import { startClient } from '../../../support/moving/trial.ts';
+import { LONG_PAUSE, startClient } from '../../../support/moving/trial.ts';
 import { ClusterProcesses, HOST } from '../../../support/processes/cluster-processes.ts';
 import type { Program } from '../../../support/processes/program.ts';
 import { describeWith, redis7, redis8, valkey9 } from '../../../support/processes/real-redis.ts';
@@ -116,7 +116,7 @@ describeWith(VALKEY.program === undefined ? VALKEY : redis8(), 'a move by scan',
     await old.first.xack('events', 'workers', '1-1');
     await old.first.xgroup('CREATE', 'empty', 'workers', '$', 'MKSTREAM');
     await old.first.function('LOAD', 'REPLACE', library(2));
-    await expectRun(0, 'cut over in', 'move-in', ...dir('in'), '--cut-over', '--pause', '20');
+    await expectRun(0, 'cut over in', 'move-in', ...dir('in'), '--cut-over', ...LONG_PAUSE);
     await expectRun(0, 'none differs', 'compare', ...old.optionsAs('with'));
     expect([await piazza.exists('plain', 'empty'), await piazza.fcall('answer', 0)]).to.deep.equal([1, 2]);
     expect(await piazza.xpending('events', 'workers')).to.deep.equal([1, '2-1', '2-1', [['anna', '1']]]);
@@ -177,12 +177,12 @@ describeWith(VALKEY.program === undefined ? VALKEY : redis8(), 'a move by scan',
   it('lifts its fence if the target differs', async () => {
     await caughtUp(...manualStep(GOING_BACK, '--to', { ...target(), ...out() }).args);
     await valkey.first.set('session', 'overwritten');
-    await expectRun(1, '"session": another value', 'move-out', ...dir('out'), '--cut-over', '--pause', '20');
+    await expectRun(1, '"session": another value', 'move-out', ...dir('out'), '--cut-over', ...LONG_PAUSE);
     expect(await piazza.set('session', 'renewed')).to.equal('OK');
   });
 
   it('leads out to Valkey, and never writes there again', async () => {
-    await expectStep(manualStep(GOING_BACK, '--cut-over', out()), '--pause', '20');
+    await expectStep(manualStep(GOING_BACK, '--cut-over', out()), ...LONG_PAUSE);
     await expectStep(manualStep(GOING_BACK, 'compare', target()));
     expect(await piazza.set('late', 1).catch(String)).to.contain('READONLY');
     await valkey.first.set('new there', 1);
@@ -198,7 +198,7 @@ describeWith(
   function (source) {
     it('moves into piazza-server, a ring and Valkey, and loses no job, increment or session', async () => {
       const told: string[] = [];
-      const pace = { tickMs: 100, sessionMs: 30_000, quietMs: 200, pauseSeconds: 20, partitions: 4 };
+      const pace = { tickMs: 100, sessionMs: 3_600_000, quietMs: 200, pauseSeconds: 120, partitions: 4 };
       await travel({ source, target: VALKEY.program ?? '', tell: (line) => told.push(line), ...pace }).catch(
         (error: unknown) => {
           throw new Error(told.join('\n'), { cause: error });

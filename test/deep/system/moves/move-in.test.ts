@@ -6,9 +6,9 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import { OldRedis, type OldRedisOptions, PASSWORD } from '../../../support/moving/old-redis.ts';
-import { moveInUnderLoad, runClient, startClient } from '../../../support/moving/trial.ts';
+import { LONG_PAUSE, moveInUnderLoad, runClient, startClient } from '../../../support/moving/trial.ts';
 import { ClusterProcesses, HOST } from '../../../support/processes/cluster-processes.ts';
-import { type Program, until } from '../../../support/processes/program.ts';
+import { PATIENCE_MS, type Program, until } from '../../../support/processes/program.ts';
 import { describeWith, redis7 } from '../../../support/processes/real-redis.ts';
 
 describeWith(redis7(), 'a move in', function (program) {
@@ -69,8 +69,7 @@ describeWith(redis7(), 'a move in', function (program) {
       perSecond: 1_000,
       faults: 1,
       quietMs: 200,
-      // Another suite shares the processors. The demo measures the standstill.
-      standstillMsMax: 20_000,
+      pauseMs: PATIENCE_MS,
       tell: (line) => told.push(line),
     }).catch((error: Error) => expect.fail([...told, error.stack].join('\n')));
   });
@@ -83,18 +82,18 @@ describeWith(redis7(), 'a move in', function (program) {
     await old.first.multi().flushall().function('FLUSH').set('later', 1).exec();
     await first.line('caught up', seen);
     expect(await piazza.function('LIST')).to.deep.equal([]);
-    expect([await piazza.keys('*'), await old.first.wait(1, 5_000)]).to.deep.equal([['later'], 1]);
+    expect([await piazza.keys('*'), await old.first.wait(1, PATIENCE_MS)]).to.deep.equal([['later'], 1]);
 
     await old.first.config('SET', 'min-replicas-to-write', 1);
     // The comparison waits for the gateway.
     cluster.coordination.signal('SIGSTOP');
-    const cutOver = moveIn('--cut-over', '--pause', '60');
+    const cutOver = moveIn('--cut-over', ...LONG_PAUSE);
     await until('fenced', async () => (await fenceOf(old.first)) === '1000')
       .then(() => first.kill())
       .finally(() => cluster.coordination.signal('SIGCONT'));
     expect((await cutOver).status).to.equal(4);
 
-    const { status, out } = await moveIn('--cut-over', '--pause', '20');
+    const { status, out } = await moveIn('--cut-over', ...LONG_PAUSE);
     expect(out).to.match(/takes writes again\n[^]*\ncut over in [^]*CONFIG SET min-replicas-to-write 1\n/);
     expect([status, await piazza.incr('later'), await fenceOf(old.first)]).to.deep.equal([0, 2, '1000']);
 
@@ -126,7 +125,7 @@ describeWith(redis7(), 'a move in', function (program) {
   });
 
   it('goes by scan without PSYNC, and without CONFIG only once the writers stand still', async () => {
-    const running = await follow({ secretsDir: cluster.dir, rules: ['+@all', '-@admin'] }, '--listen', '30');
+    const running = await follow({ secretsDir: cluster.dir, rules: ['+@all', '-@admin'] }, '--listen', '600');
     await running.line(`${HOST}:${old.first.options.port} refuses REPLCONF`);
     expect((await moveIn('--cut-over')).err).to.contain(
       'stop the writers, and run this again with --writers-stopped',

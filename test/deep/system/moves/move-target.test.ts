@@ -9,7 +9,7 @@ import { MoveApi } from '../../../../src/transfer/cluster/move-api.ts';
 import { partitionOfKey } from '../../../../src/common/slot.ts';
 import { ClusterProcesses, HOST } from '../../../support/processes/cluster-processes.ts';
 import { removeAll, startPiazzaServers } from '../../../support/processes/piazza-servers.ts';
-import { until } from '../../../support/processes/program.ts';
+import { PATIENCE_MS, until } from '../../../support/processes/program.ts';
 
 interface Shape {
   /** Of a gateway that need not be the leader's. */
@@ -68,8 +68,9 @@ for (const [name, start] of Object.entries({ 'a ring': ring, 'three machines of 
       shape = await start();
       cluster = await PiazzaClient.connect({ addresses: [`${shape.host}:${shape.port}`] });
       redis = new Redis({ host: shape.host, port: shape.port });
+      // eslint-disable-next-line eslint-js/no-restricted-syntax -- The code under test needs a clock for its retries.
       const world = { monotonicMs: () => performance.now(), sleep: (ms: number) => sleep(ms) };
-      const call = { timeoutMs: 5_000, signal: new AbortController().signal };
+      const call = { timeoutMs: PATIENCE_MS, signal: new AbortController().signal };
       target = await MoveApi.open({ cluster, call, world });
       batch = { source: 'old:6379', partition: partitionOfKey('{t}', target) };
     });
@@ -175,7 +176,7 @@ for (const [name, start] of Object.entries({ 'a ring': ring, 'three machines of 
       expect(await redis.get('{t}session')).to.equal(null);
       await shape.killOwner();
       expect(await target.apply(once)).to.deep.equal({ kind: 'done' });
-      const prolonging = commands(`PEXPIREAT {t}session ${Date.now() + 60_000}`);
+      const prolonging = commands('PEXPIREAT {t}session 4000000000000');
       await target.apply({ ...once, from: 5, to: 6, commands: prolonging });
       expect(await target.apply(once)).to.deep.equal({ kind: 'other-offset', appliedOffset: 6 });
       expect(await redis.dbsize()).to.equal(3);

@@ -32,6 +32,9 @@ import {
 const SEED = Number(process.env['FC_SEED']) || 20_261_226;
 const [BATCHES, BATCH] = [Number(process.env['FC_RUNS'] ?? 50), 100];
 
+// eslint-disable-next-line eslint-js/no-restricted-syntax -- The model must have the time of day of the real server.
+const now = () => stamp(Date.now());
+
 const STRING = Buffer.from('string');
 
 /** Without what depends on a clock, or on how Redis keeps a stream. */
@@ -83,7 +86,7 @@ for (const server of [valkey9(), redis8(), redis7()])
       (await connection.ask(batch)).map((raw) => decodeReply(raw));
 
     async function expectAlike(model: Model, batch: readonly Args[]): Promise<void> {
-      model.now = stamp(Date.now());
+      model.now = now();
       const mine = batch.map((args) => decodeReply(encodeReply(model.answer(args), 2)));
       const said = await theirs(batch);
       for (const [index, args] of batch.entries())
@@ -141,7 +144,7 @@ for (const server of [valkey9(), redis8(), redis7()])
 
     if (server.name === redis8().name)
       it('remember their producers in payloads, both ways', async () => {
-        const model = Object.assign(new Model(), { now: stamp(Date.now()) });
+        const model = Object.assign(new Model(), { now: now() });
         const adding = ['XADD s IDMP p 1 * f v', 'XADD s IDMPAUTO q * a b c d'].map(argsOf);
         const filling = ['DEL s', 'XGROUP CREATE s g 0 MKSTREAM', 'XCFGSET s IDMP-DURATION 900'].map(argsOf);
         const [reading, dump, info] = ['XREADGROUP GROUP g c STREAMS s >', 'DUMP s', 'XINFO STREAM s'].map(
@@ -166,7 +169,7 @@ for (const server of [valkey9(), redis8(), redis7()])
 
     if (server.name === redis8().name)
       it('keep the order of ids that were given back in payloads, both ways', async () => {
-        const model = Object.assign(new Model(), { now: stamp(Date.now()) });
+        const model = Object.assign(new Model(), { now: now() });
         const adding = [1, 2, 3].map((id) => `XADD s ${id} f v`);
         const nacking = [
           'XGROUP CREATE s g 0',

@@ -8,6 +8,7 @@ import { createClient } from 'redis-4';
 import { prng } from '../../../../src/common/util/prng.ts';
 import { indexRowsOf } from '../../../../src/status/text/indexes-text.ts';
 import { agentJob, ordersJob, retrievalJob } from '../../../support/clients/search-jobs.ts';
+import { LONG_PAUSE } from '../../../support/moving/trial.ts';
 import { ClusterProcesses, HOST } from '../../../support/processes/cluster-processes.ts';
 import {
   type PiazzaServer,
@@ -162,7 +163,7 @@ describe('search in a ring', () => {
     try {
       await mover.line('caught up');
       await say('FT.ALIASADD moved h', connect(single));
-      const cutOver = new Program('piazza-client', [...moving, '--cut-over', '--pause', '30']);
+      const cutOver = new Program('piazza-client', [...moving, '--cut-over', ...LONG_PAUSE]);
       expect((await cutOver.ended).status, cutOver.tail).to.equal(0);
     } finally {
       await mover.kill();

@@ -70,6 +70,7 @@ describe('LangGraph, Redis OM and LangChain', () => {
   }
 
   async function work(job: Job, at: number): Promise<void> {
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- The rest only keeps the documents few; the kills wait for whole rounds.
     for (; !isOver; rounds[at] += 1) await job(rounds[at]).then(() => pause(restMs));
   }
 

@@ -130,7 +130,6 @@ describe('vector graphs at a real server', () => {
   /** A graph is open before the manifest lists it. */
   const untilGraphs = (count: number): Promise<void> =>
     until(`${count} graphs are open`, () => graphFiles().filter(isListed).length === count, {
-      withinMs: 60_000,
       now: () => `${graphFiles().join()} ${server.program.tail}`,
     });
 

@@ -12,14 +12,11 @@ import { createLog } from '../../../../src/common/io/log.ts';
 import { HOST } from '../../../support/processes/cluster-processes.ts';
 import { loadedCluster } from '../../../support/processes/loaded-cluster.ts';
 import { freePort } from '../../../support/processes/free-port.ts';
-import { pause, Program, until } from '../../../support/processes/program.ts';
+import { PATIENCE_MS, Program, until } from '../../../support/processes/program.ts';
 import { isWhole } from '../../../support/wholeness.ts';
 
 const OLD = 'o'.repeat(44);
 const NEW = 'n'.repeat(44);
-
-/** Longer than it takes until a change of the file is seen. */
-const SEEN_MS = 1_500;
 
 describe('a link with a secret', () => {
   const dir = mkdtempSync(join(tmpdir(), 'piazza-secret-'));
@@ -36,7 +33,7 @@ describe('a link with a secret', () => {
     dialLink({
       host: HOST,
       port: listener.port,
-      timeoutMs: 2_000,
+      timeoutMs: PATIENCE_MS,
       secret,
       handler: () => ({ frames: () => undefined, closed: () => undefined }),
     });
@@ -77,7 +74,7 @@ describe('a link with a secret', () => {
     const handler = { frames: () => undefined, closed: () => undefined };
     const place = { host: '127.0.0.1', port: 0 };
     const plain = await listenLinks({ ...place, accepted: () => handler });
-    const target = { ...place, port: plain.port, timeoutMs: 20_000, secret: secretOf('ours', NEW) };
+    const target = { ...place, port: plain.port, timeoutMs: PATIENCE_MS, secret: secretOf('ours', NEW) };
     const error = await dialLink({ ...target, handler: () => handler }).catch(String);
     await plain.close();
     expect(error).to.contain('it hung up before the connection was encrypted');
@@ -110,7 +107,7 @@ describe('a link with a secret', () => {
   });
 
   it('waits for a busy machine that has taken the connection, if it is told to', async () => {
-    const [timeoutMs, busyMs] = [200, 500];
+    const [timeoutMs, busyMs] = [2_000, 2_500];
     const busy = createServer((socket) => {
       const answer = (): void => void socket.pipe(connect({ host: HOST, port: listener.port })).pipe(socket);
       setTimeout(answer, busyMs);
@@ -128,7 +125,7 @@ describe('a link with a secret', () => {
         handler: () => ({ frames: () => undefined, closed: () => undefined }),
       });
     expect(String(await dialBusy().catch(String))).to.contain(`within ${timeoutMs} ms`);
-    const link = await dialBusy(5_000);
+    const link = await dialBusy(PATIENCE_MS);
     expect(link.isOpen).to.equal(true);
     link.destroy();
     busy.close();
@@ -156,7 +153,7 @@ describe('a link with a secret', () => {
     const link = await dialLink({
       host: HOST,
       port,
-      timeoutMs: 2_000,
+      timeoutMs: PATIENCE_MS,
       secret: secretOf('new', NEW),
       handler: () => ({ frames: () => undefined, closed: () => undefined }),
     });
@@ -195,9 +192,14 @@ describe('a cluster with a secret, under load', () => {
   it('lets nobody in without it, and is given another one without an error', async () => {
     const { cluster, load } = await start();
     load.start();
+    const servers = [cluster.coordination, ...cluster.ids.map((id) => cluster.slave(id))];
     for (const lines of [[OLD, NEW], [NEW, OLD], [NEW]]) {
+      const marks = servers.map(({ errors }) => errors.length);
       write(...lines);
-      await pause(SEEN_MS);
+      await until('all have read it', () =>
+        servers.every(({ errors }, at) => errors.slice(marks[at]).join().includes('has changed: the secret')),
+      );
+      await load.goOn();
     }
     await cluster.kill('s2');
     await cluster.startSlave('s2');
