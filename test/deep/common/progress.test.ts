@@ -2,6 +2,7 @@
  * No command of any size gets a server declared dead (B1): every row of the command table gets its largest arguments.
  *
  * Most are so fast at a fraction of that size that the whole cannot be too slow. The others are tried again with more.
+ * All times are ratios to a fixed loop, given as milliseconds of a reference machine. A pass takes a third of the commands.
  */
 import { expect } from 'chai';
 
@@ -14,6 +15,7 @@ import { formsOf, listedForms, rows } from '../../support/largest/forms.ts';
 import { Machine } from '../../support/largest/machines.ts';
 import { type Shape, shapesOf, smallestOf } from '../../support/largest/shapes.ts';
 import { type Stretches, stretchesOf } from '../../support/largest/stretches.ts';
+import { inTurn, withSeeds } from '../../support/seeds.ts';
 
 /** The default of `--failure-timeout`, and the most that a tick may take beside scripts. */
 const STRETCH_MS_MAX = 600;
@@ -76,24 +78,30 @@ describe('the largest arguments', () => {
     expect(refused).to.deep.equal([]);
   });
 
-  for (const spec of rows)
-    for (const form of formsOf(spec))
+  withSeeds('progress of commands', (seed) => {
+    const forms = rows.flatMap((spec) => formsOf(spec).map((form) => ({ spec, form })));
+    for (const { spec, form } of inTurn(seed, forms, 3))
       it(`leave no long stretch without progress in ${form}`, async () => {
         expect(await complaintsAbout(spec, form)).to.deep.equal([]);
       });
+  });
 });
 
 /** The time limit bounds the whole, so only stretches count. A short command has no allowance, however large its document is. */
 describe('the largest JSON documents', () => {
-  for (const [document, command] of DOCUMENT_COMMANDS)
-    it(`leave no long stretch without progress in ${command}, of ${document}`, async () => {
-      for (const share of SHARES) {
-        const machine = new Machine(true, share * TOTAL_MS_MAX + JSON_TIME_LIMIT_MS);
-        machine.take(requestOf(settingOf(document, share)));
-        const { longestMs, stack } = await stretchesOf(() => machine.take(requestOf(command)));
-        expect(machine.replies.join()).to.match(/^\+OK\r\n,([^-]|-LIMIT)/);
-        if (longestMs <= share * STRETCH_MS_MAX) return;
-        expect(longestMs, `at ${share} of its size, before ${callsIn(stack)}`).to.be.at.most(STRETCH_MS_MAX);
-      }
-    });
+  withSeeds('progress in documents', (seed) => {
+    for (const [document, command] of inTurn(seed, DOCUMENT_COMMANDS, 3))
+      it(`leave no long stretch without progress in ${command}, of ${document}`, async () => {
+        for (const share of SHARES) {
+          const machine = new Machine(true, share * TOTAL_MS_MAX + JSON_TIME_LIMIT_MS);
+          machine.take(requestOf(settingOf(document, share)));
+          const { longestMs, stack } = await stretchesOf(() => machine.take(requestOf(command)));
+          expect(machine.replies.join()).to.match(/^\+OK\r\n,([^-]|-LIMIT)/);
+          if (longestMs <= share * STRETCH_MS_MAX) return;
+          expect(longestMs, `at ${share} of its size, before ${callsIn(stack)}`).to.be.at.most(
+            STRETCH_MS_MAX,
+          );
+        }
+      });
+  });
 });

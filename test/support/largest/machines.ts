@@ -20,7 +20,7 @@ import { HandClock } from '../fakes/hand-clock.ts';
 import { WALL_AT_START } from '../fakes/slave-bench.ts';
 import { SlaveDispatcher } from '../fakes/slave-dispatcher.ts';
 import { SEEDS } from './forms.ts';
-import { processorMs } from './stretches.ts';
+import { processorMs, slowness } from './pace.ts';
 
 const nothing = (): undefined => undefined;
 
@@ -33,11 +33,12 @@ export class Machine {
   readonly #connection: DispatcherClient['connection'];
   #restedMs = 0;
 
-  /** `scriptTimeLimitMs`: of processor time. Without it, time stands still. */
+  /** `scriptTimeLimitMs`: of the reference machine's processor time. Without it, time stands still. */
   constructor(isMaster: boolean, scriptTimeLimitMs?: number) {
     this.#slave = new SlaveDispatcher(scriptTimeLimitMs === undefined ? {} : { scriptTimeLimitMs });
     const { bench, commands } = this.#slave;
-    if (scriptTimeLimitMs !== undefined) bench.realClock = () => processorMs() + this.#restedMs;
+    const factor = slowness();
+    if (scriptTimeLimitMs !== undefined) bench.realClock = () => processorMs() / factor + this.#restedMs;
     // The bench would check invariants, keep replies as text and fill a store, and none of that notes progress.
     bench.feed = (input) => this.#perform(step(bench.state, { ...input, ...NOW }));
     const accounts = new Accounts({ passwords, isProtected: false });

@@ -1,11 +1,12 @@
 /**
  * Measures the processor time between two calls of `noteProgress`, so what else the machine does makes no difference. Pauses of the
- * garbage collector do not count: the watchdog allows for them (B1).
+ * garbage collector do not count: the watchdog allows for them (B1). The results are times of a reference machine (`pace.ts`).
  */
 import { performance, type PerformanceEntry, PerformanceObserver } from 'node:perf_hooks';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { noteProgressIn, PROGRESS_CELLS, progressIn } from '../../../src/common/progress.ts';
+import { processorMs, slowness } from './pace.ts';
 
 export interface Stretches {
   readonly longestMs: number;
@@ -30,22 +31,18 @@ const LOOK_MS = 2;
 /** A stack trace is costly, and only a long stretch needs one to be found. */
 const TRACED_MS_MIN = 50;
 
-export function processorMs(): number {
-  const { user, system } = process.cpuUsage();
-  return (user + system) / 1_000;
-}
-
 /** `cells` stand in for the shared ones, and get a count that hears of each call. */
 function stretchesIn(work: () => void, cells: Uint32Array): readonly Stretch[] {
   const stretches: Stretch[] = [];
+  const [lookMs, tracedMsMin] = [LOOK_MS * slowness(), TRACED_MS_MIN * slowness()];
   let [from, fromMs] = [performance.now(), processorMs()];
   const look = (): void => {
     const [to, toMs] = [performance.now(), processorMs()];
-    const end = toMs - fromMs >= TRACED_MS_MIN ? new Error() : undefined;
+    const end = toMs - fromMs >= tracedMsMin ? new Error() : undefined;
     stretches.push({ from, to, processorMs: toMs - fromMs, end });
     [from, fromMs] = [to, toMs];
   };
-  const noted = (): void => (performance.now() - from > LOOK_MS ? look() : undefined);
+  const noted = (): void => (performance.now() - from > lookMs ? look() : undefined);
   noteProgressIn(Object.defineProperty(cells, 0, { set: noted }));
   try {
     work();
@@ -72,7 +69,8 @@ export async function stretchesOf(work: () => void): Promise<Stretches> {
   await nextTurn();
   pauses.push(...observer.takeRecords());
   observer.disconnect();
-  const times = stretches.map((stretch) => ownMsOf(stretch, pauses));
+  const factor = slowness();
+  const times = stretches.map((stretch) => ownMsOf(stretch, pauses) / factor);
   const longestMs = Math.max(...times);
   const totalMs = times.reduce((sum, ms) => sum + ms, 0);
   const { allowanceMs } = progressIn(cells);
