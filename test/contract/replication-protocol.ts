@@ -15,6 +15,7 @@ import { ALL_FAULTS, planOf } from '../simulation/plan.ts';
 import { planWith } from '../simulation/situations.ts';
 import { attempt, complaintOf, type Outcome } from '../simulation/trial.ts';
 import { QUIET, type Weather } from '../simulation/weather.ts';
+import { inTurn } from '../support/seeds.ts';
 
 const WILD: Weather = { lostPercent: 2, twicePercent: 3, latePercent: 5 };
 
@@ -88,7 +89,7 @@ const CHAPTERS: readonly Chapter[] = [
 
 const TROUBLED_MS = 6_000;
 
-/** The gate runs the core chapters with three copies, and the deep tier the rest. */
+/** The gate runs the core chapters with three copies, and the deep tier the rest, with one count of copies in turn. */
 type Part = 'core' | 'rest';
 
 export function replicationProtocolContract(
@@ -97,9 +98,11 @@ export function replicationProtocolContract(
   part: Part,
 ): void {
   describe(`${replication} keeps the replication contract`, () => {
-    for (const { title, kinds, required = [], weather, isCore } of CHAPTERS) {
-      for (const replicas of traits[replication].isSelfGoverned ? [3] : [2, 3]) {
-        if (part !== (isCore && replicas === 3 ? 'core' : 'rest')) continue;
+    for (const [at, { title, kinds, required = [], weather, isCore }] of CHAPTERS.entries()) {
+      const counts = (traits[replication].isSelfGoverned ? [3] : [2, 3]).filter(
+        (replicas) => part === (isCore && replicas === 3 ? 'core' : 'rest'),
+      );
+      for (const replicas of inTurn(seeds[0] + at, counts, counts.length)) {
         it(`through ${title}, with ${replicas} copies`, () => {
           const choice = { replication, slaves: 4, replicas, weather, kinds, troubledMs: TROUBLED_MS };
           for (const seed of seeds) judge(attempt(planWith(seed, choice, required)), seed);
@@ -109,7 +112,7 @@ export function replicationProtocolContract(
 
     if (part === 'core') return;
     it('tells the same story twice from the same seed', () => {
-      const plan = planOf(7, { replication, weather: WILD, troubledMs: TROUBLED_MS });
+      const plan = planOf(seeds[0], { replication, weather: WILD, troubledMs: TROUBLED_MS });
       expect(attempt(plan)).to.deep.equal(attempt(plan));
     });
   });

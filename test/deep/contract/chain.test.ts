@@ -1,4 +1,5 @@
-/** The cases of the replication contract that `test/contract/../contract/chain.test.ts` leaves out. */
+/** The cases of the replication contract that `test/contract/chain.test.ts` leaves out. */
 import { replicationProtocolContract } from '../../contract/replication-protocol.ts';
+import { withSeeds } from '../../support/seeds.ts';
 
-replicationProtocolContract('chain', [1], 'rest');
+withSeeds('contract of chain', (seed) => replicationProtocolContract('chain', [seed], 'rest'));

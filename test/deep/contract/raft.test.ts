@@ -1,4 +1,5 @@
-/** The cases of the replication contract that `test/contract/../contract/raft.test.ts` leaves out. */
+/** The cases of the replication contract that `test/contract/raft.test.ts` leaves out. */
 import { replicationProtocolContract } from '../../contract/replication-protocol.ts';
+import { withSeeds } from '../../support/seeds.ts';
 
-replicationProtocolContract('raft', [1], 'rest');
+withSeeds('contract of raft', (seed) => replicationProtocolContract('raft', [seed], 'rest'));

@@ -1,4 +1,5 @@
-/** The cases of the replication contract that `test/contract/../contract/successor.test.ts` leaves out. */
+/** The cases of the replication contract that `test/contract/successor.test.ts` leaves out. */
 import { replicationProtocolContract } from '../../contract/replication-protocol.ts';
+import { withSeeds } from '../../support/seeds.ts';
 
-replicationProtocolContract('successor', [1], 'rest');
+withSeeds('contract of successor', (seed) => replicationProtocolContract('successor', [seed], 'rest'));

@@ -1,4 +1,5 @@
-/** The cases of the replication contract that `test/contract/../contract/two-phase.test.ts` leaves out. */
+/** The cases of the replication contract that `test/contract/two-phase.test.ts` leaves out. */
 import { replicationProtocolContract } from '../../contract/replication-protocol.ts';
+import { withSeeds } from '../../support/seeds.ts';
 
-replicationProtocolContract('two-phase', [1], 'rest');
+withSeeds('contract of two-phase', (seed) => replicationProtocolContract('two-phase', [seed], 'rest'));
