@@ -6,7 +6,7 @@
 import { existsSync } from 'node:fs';
 
 import { prng } from '../../src/common/util/prng.ts';
-import { pause } from '../support/processes/program.ts';
+import { PATIENCE_MS, pause, until } from '../support/processes/program.ts';
 import { hasTool } from '../support/processes/tools.ts';
 import { attack, type Outcome } from './attack.ts';
 import { Clients } from './clients.ts';
@@ -35,14 +35,12 @@ export interface Trial {
   readonly noRoom: string | undefined;
 }
 
-/** On a busy machine, with every server starting at once. */
-const START_MS = 60_000;
-
-/** Everything is up; what there is to repair is a few thousand small keys. */
+/** Everything is up, and a few thousand small keys take seconds to repair. A cluster that takes so long is stuck. */
 const HEAL_MS = 60_000;
 
-/** Clients go on for a while on what has been repaired. */
+/** Clients go on for a while on what has been repaired, and on a slow machine until they have so many replies. */
 const AFTERMATH_MS = 1_500;
+const AFTERMATH_REPLIES = 200;
 
 /** Whether all was well. */
 export async function perform({ plan, dir, noRoom }: Trial): Promise<boolean> {
@@ -75,10 +73,10 @@ export async function perform({ plan, dir, noRoom }: Trial): Promise<boolean> {
   const history = new History();
   try {
     cluster.start();
-    await cluster.isWhole(START_MS);
+    await cluster.isWhole(PATIENCE_MS);
     story.tell('healthy; clients begin');
     const loads = [
-      ...(plan.transfers === undefined ? [] : [new Transfers(cluster, history, plan.seed)]),
+      ...(plan.transfers === undefined ? [] : [new Transfers(cluster, history, plan)]),
       ...(plan.transfers === 'alone' ? [] : [usualLoad({ plan, cluster, history, story })]),
     ];
     const visits = cluster.visitors.map((visitor) =>
@@ -89,7 +87,7 @@ export async function perform({ plan, dir, noRoom }: Trial): Promise<boolean> {
     const outcome = await attacked({ plan, story, cluster, had, deps });
     await Promise.all(visits);
     await recovers(cluster, story);
-    await pause(AFTERMATH_MS);
+    await aftermath(history, story);
     await Promise.all(loads.map((load) => load.finish()));
     if (plan.maxmemory !== undefined) await tellEvictions(cluster, story);
     await cluster.end();
@@ -131,7 +129,7 @@ function usualLoad({
 
 async function tellEvictions({ gateways }: Cluster, story: Story): Promise<void> {
   const client = new RespClient(gateways);
-  const heard = await client.ask(['INFO'], START_MS);
+  const heard = await client.ask(['INFO'], PATIENCE_MS);
   client.end();
   const fields = JSON.stringify(heard).match(/(used_memory|maxmemory|evicted_keys):\d+/g);
   story.tell(`as a cache: ${fields?.join(', ') ?? JSON.stringify(heard)}`);
@@ -199,6 +197,14 @@ async function attacked(one: {
   const outcome = await attack({ cluster, faults: had, schedule, lengthMs });
   story.tell('every fault is healed');
   return outcome;
+}
+
+async function aftermath({ counts }: History, story: Story): Promise<void> {
+  const due = counts.answered + AFTERMATH_REPLIES;
+  await pause(AFTERMATH_MS);
+  await until('serving again', () => counts.answered >= due, { withinMs: HEAL_MS }).catch((error: unknown) =>
+    story.finding(String(error)),
+  );
 }
 
 async function recovers(cluster: Cluster, story: Story): Promise<void> {

@@ -9,6 +9,9 @@ import { Row } from './rows.ts';
 type Command = readonly string[];
 
 /** A gateway gives each command up before that. */
+/** A healthy cluster has so long to let the last work through. What waits longer is held by something left behind. */
+export const END_MS = 30_000;
+
 const REPLY_MS = 20_000;
 const THINK_MS = 60;
 
@@ -49,10 +52,13 @@ export class Pipelines {
 
   /** To be called when the cluster is healthy again. */
   async stop(): Promise<void> {
+    // A slow machine may have done none yet. If none comes, `conclude` reports that.
+    await until('done once', () => this.#counts.pipelines > 0, { withinMs: END_MS }).catch(() => undefined);
     this.#isOver = true;
     await Promise.all(this.#workers);
     const client = this.#connect(0);
-    for (const row of this.#rows) await until('read in the end', () => this.#read(client, row, true));
+    for (const row of this.#rows)
+      await until('read in the end', () => this.#read(client, row, true), { withinMs: END_MS });
     client.end();
   }
 

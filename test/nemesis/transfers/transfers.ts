@@ -10,10 +10,11 @@ import { toolOutput } from '../../support/processes/tools.ts';
 import { type Dump, dumpIn, RunningArchive } from '../archive.ts';
 import type { Cluster } from '../cluster.ts';
 import type { History } from '../history.ts';
+import type { RunPlan } from '../plan.ts';
 import { RespClient } from '../resp-client.ts';
 import { Books, COUNTERS, type Holdings, KEYS, type Transfer } from './books.ts';
 import { type Ask, MADE, METHODS } from './methods.ts';
-import { Pipelines } from './pipelines.ts';
+import { END_MS, Pipelines } from './pipelines.ts';
 
 const REPLY_MS = 5_000;
 const THINK_MS = 250;
@@ -21,9 +22,6 @@ const READ_EVERY_MS = 500;
 const BACKUP_EVERY_MS = 15_000;
 const DUMP_EVERY_MS = 45_000;
 const EARLIER_DUMPS = 10;
-
-/** A healthy cluster has so long to let the last transfers through. */
-const END_MS = 30_000;
 
 const holdingsIn = (dump: Dump): Holdings => new Map([...dump].map(([key, value]) => [key, Number(value)]));
 
@@ -36,11 +34,13 @@ export class Transfers {
   readonly #auditor: Ask;
   readonly #clients: RespClient[] = [];
   readonly #workers: readonly Promise<void>[];
+  readonly #plannedMs: number;
   #endsAt = Infinity;
   /** A wrong balance stays wrong, so each kind of snapshot reports only its first. */
   readonly #wrong = new Set<string>();
 
-  constructor(cluster: Cluster, history: History, seed: number) {
+  constructor(cluster: Cluster, history: History, { seed, seconds }: RunPlan) {
+    this.#plannedMs = seconds * 1_000;
     this.#cluster = cluster;
     this.#history = history;
     this.#books = new Books(seed);
@@ -59,7 +59,7 @@ export class Transfers {
   async finish(): Promise<void> {
     this.#endsAt = performance.now() + END_MS;
     await Promise.all([...this.#workers, this.#pipelines.stop()]);
-    await until('read in the end', () => this.#checkRead().then(() => true));
+    await until('read in the end', () => this.#checkRead().then(() => true), { withinMs: END_MS });
     for (const client of this.#clients) client.end();
     await this.#checkBackup();
     await this.#archive.finish((dump) => {
@@ -139,7 +139,9 @@ export class Transfers {
     }
     const last = failures.length === 0 ? '' : `; the last failure: ${String(failures.at(-1))}`;
     const line = `${tried - failures.length} of ${tried} ${what} were taken and checked${last}`;
-    this.#cluster[tried > 0 && failures.length === tried ? 'finding' : 'tell'](line);
+    // A snapshot that is due after the planned end is tried only because the machine is slow.
+    const isInVain = everyMs < this.#plannedMs && tried > 0 && failures.length === tried;
+    this.#cluster[isInVain ? 'finding' : 'tell'](line);
   }
 
   async #checkRead(): Promise<void> {

@@ -1,49 +1,46 @@
 /**
  * Short runs of the nemesis: servers are killed, paused and cut off while clients write down what they see.
  *
- * Other chances each time, and so other schedules: the seed is in the message, and NEMESIS_SEED takes it again. It also
- * chooses how many coordination servers each protocol has.
+ * The seed chooses the schedule, the protocol beside the default one, and the number of coordination servers.
  */
 import { expect } from 'chai';
 
-import { REPLICATIONS } from '../../../../src/common/replication.ts';
 import { bundledProgram } from '../../../support/processes/bundled-program.ts';
 import { runTool } from '../../../support/processes/tools.ts';
+import { DEFAULT_PROTOCOL, otherProtocolsInTurn } from '../../../support/protocols.ts';
+import { withSeeds } from '../../../support/seeds.ts';
 
 const nemesis = await bundledProgram('test/nemesis/run.ts');
 
+/** The length of the schedule. Its first fault is made however slow the machine is. */
 const SECONDS = 7;
 
-/** With every server starting slowly, and repair at its slowest. */
-const BOUND_MS = 150_000;
-
-const seed = process.env['NEMESIS_SEED'] ?? `${Date.now() % 1_000_000}`;
-
 describe('a cluster under attack', () => {
-  for (const [at, replication] of REPLICATIONS.entries()) {
-    const servers = 1 + ((Number(seed) + at) % 3);
-    it(`shows its clients nothing that could not be, and is whole afterwards, with ${replication} and ${servers} coordination servers`, async () => {
-      const options = [
-        '--seconds',
-        `${SECONDS}`,
-        '--seed',
-        seed,
-        '--slaves',
-        '4',
-        '--faults',
-        'kill,pause,cut',
-        '--replication',
-        replication,
-        '--replicas',
-        '3',
-        '--servers',
-        `${servers}`,
-      ];
-      const { status, out, err } = await runTool(process.execPath, [nemesis, ...options], {
-        withinMs: BOUND_MS,
+  withSeeds('nemesis', (seed) => {
+    for (const [at, replication] of [DEFAULT_PROTOCOL, ...otherProtocolsInTurn(seed)].entries()) {
+      // The remainder of the seed has chosen the protocol, which must meet every number of servers.
+      const servers = 1 + ((Math.floor(seed / 3) + at) % 3);
+      it(`shows its clients nothing that could not be, and is whole afterwards, with ${replication} and ${servers} coordination servers`, async () => {
+        const options = [
+          '--seconds',
+          `${SECONDS}`,
+          '--seed',
+          `${seed}`,
+          '--slaves',
+          '4',
+          '--faults',
+          'kill,pause,cut',
+          '--replication',
+          replication,
+          '--replicas',
+          '3',
+          '--servers',
+          `${servers}`,
+        ];
+        const { status, out, err } = await runTool(process.execPath, [nemesis, ...options]);
+        expect(status, `seed ${seed}\n${out}${err}`).to.equal(0);
+        expect(out).to.match(/^faults made:\n {2}[a-z]/m);
       });
-      expect(status, `seed ${seed}\n${out}${err}`).to.equal(0);
-      expect(out).to.match(/^faults made:\n {2}[a-z]/m);
-    });
-  }
+    }
+  });
 });
