@@ -43,8 +43,6 @@ export interface Writes {
   readonly clients: number;
 }
 
-/** A write that takes longer after the last was sent has no reply. */
-const REPLY_MS_MAX = 10_000;
 const KEYS = 500;
 
 /** What every write writes. */
@@ -88,8 +86,7 @@ async function writesAt(
   });
   await pause(seconds * 1_000);
   stop();
-  for (const end = performance.now() + REPLY_MS_MAX; open > 0 && performance.now() < end;) await pause(10);
-  if (open > 0) fail('unanswered', open);
+  await until('answered', () => open === 0).catch(() => fail('unanswered', open));
   const { user, system } = process.cpuUsage(used);
   const clients = (user + system) / 10 / (performance.now() - began);
   // What comes later is no part of it.
@@ -129,7 +126,6 @@ export function clientsOf(port: number): readonly Redis[] {
 const isSleep = (line: string): boolean => line.includes('this machine was suspended');
 
 const SLAVES = 3;
-const CLEAN_END_MS = 15_000;
 
 /** `coordination-server --with-slaves 3`, as a newcomer starts it, in a terminal of its own. */
 export class DefaultCluster {
@@ -202,7 +198,7 @@ export class DefaultCluster {
   async end(): Promise<void> {
     for (const client of [...this.#clients, this.#observer]) client.disconnect();
     this.#program.signal('SIGINT');
-    await until('ended', () => this.#program.isOver, { withinMs: CLEAN_END_MS }).catch(() => undefined);
+    await until('ended', () => this.#program.isOver).catch(() => undefined);
     await this.#program.kill();
     // Slaves that it could not stop end on their own, a moment after it.
     rmSync(this.#dir, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });

@@ -8,7 +8,8 @@ const HEAP_MIB = 128;
 
 /**
  * Lets work end the process without a handler. The memory account sees an empty heap, and so refuses nothing. Lua's
- * `math.cosh` fills the heap, as does indexing the tag EXHAUST. Indexing the tag SEGFAULT crashes at once.
+ * `math.cosh` fills the heap, as does indexing the tag EXHAUST. Indexing the tag SEGFAULT crashes at once. Lua's
+ * `math.sinh` tells the id of the process.
  */
 const PRELOAD = `
   import { syncBuiltinESMExports } from 'node:module';
@@ -19,6 +20,7 @@ const PRELOAD = `
   Math.cosh = () => {
     for (const kept = []; ; ) kept.push(Array.from({ length: 1000 }, (_, at) => ({ at })));
   };
+  Math.sinh = () => process.pid;
   const { toLowerCase } = String.prototype;
   String.prototype.toLowerCase = function () {
     if (this === 'EXHAUST') Math.cosh();

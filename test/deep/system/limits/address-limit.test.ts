@@ -8,6 +8,7 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import { freePort } from '../../../support/processes/free-port.ts';
+import { PATIENT } from '../../../support/processes/patient.ts';
 import { programFile, until } from '../../../support/processes/program.ts';
 
 /** It leaves 512 MiB for the store. */
@@ -20,7 +21,7 @@ describe('a server whose address space is limited', () => {
     const port = await freePort();
     // The default port of the Sentinel may be among those that the system gives to outgoing connections.
     const ports = ['--port', `${port}`, '--sentinel-port', '0'];
-    const args = [programFile('piazza-server'), '--dir', dir, '--bind', '127.0.0.1', ...ports];
+    const args = [programFile('piazza-server'), '--dir', dir, '--bind', '127.0.0.1', ...ports, ...PATIENT];
     const server = spawn('sh', ['-c', `ulimit -v ${LIMIT_KIB}; exec "$0" "$@"`, process.execPath, ...args]);
     const ended = once(server, 'exit');
     let said = '';

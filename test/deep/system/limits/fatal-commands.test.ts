@@ -4,7 +4,10 @@ import { Redis } from 'ioredis';
 
 import { until } from '../../../support/processes/program.ts';
 import { ClusterProcesses, HOST } from '../../../support/processes/cluster-processes.ts';
+import { keepDefaultTimings } from '../../../support/processes/patient.ts';
 import { FATAL_WORK_ENV } from '../../../support/processes/supervised.ts';
+
+keepDefaultTimings();
 
 const MISTAKES = 'Math.sinh = () => { throw new TypeError("planted"); }; Math.cosh = () => { for (;;); };';
 
@@ -20,7 +23,11 @@ describe('a command', () => {
 
   before(async () => {
     const slaveEnv = { NODE_OPTIONS: `--import data:text/javascript,${encodeURIComponent(MISTAKES)}` };
-    cluster = await ClusterProcesses.start({ slaves: 3, slaveEnv });
+    cluster = await ClusterProcesses.start({
+      slaves: 3,
+      slaveEnv,
+      coordination: ['--request-timeout', '60000'],
+    });
     redis = new Redis({ host: HOST, port: cluster.ports.port });
     await redis.set('k', 'before');
   });

@@ -3,6 +3,9 @@ import { expect } from 'chai';
 
 import { beginningOf, BulkClient } from '../../../support/clients/bulk-client.ts';
 import { ClusterProcesses } from '../../../support/processes/cluster-processes.ts';
+import { keepDefaultTimings } from '../../../support/processes/patient.ts';
+
+keepDefaultTimings();
 
 const MIB = 1 << 20;
 const VALUE = Buffer.alloc(16 * MIB, 'v');
@@ -15,7 +18,7 @@ describe('large commands and replies', () => {
   let client: BulkClient;
 
   before(async () => {
-    cluster = await ClusterProcesses.start({ slaves: 2 });
+    cluster = await ClusterProcesses.start({ slaves: 2, coordination: ['--request-timeout', '60000'] });
     client = new BulkClient(cluster.ports.port);
   });
 

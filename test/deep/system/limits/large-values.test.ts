@@ -5,6 +5,9 @@ import { Redis } from 'ioredis';
 import { PARTITIONS_PRESET } from '../../../../src/common/partition-count.ts';
 import { slotOf } from '../../../../src/common/slot.ts';
 import { ClusterProcesses, HOST } from '../../../support/processes/cluster-processes.ts';
+import { keepDefaultTimings } from '../../../support/processes/patient.ts';
+
+keepDefaultTimings();
 
 const VALUE = Buffer.alloc(16 << 20, 'v');
 const LARGE_KEYS = ['large-0', 'large-1', 'large-2', 'large-3'];
@@ -20,7 +23,7 @@ describe('large values', () => {
   const clients: Redis[] = [];
 
   before(async () => {
-    cluster = await ClusterProcesses.start({ slaves: 3, coordination: ['--request-timeout', '20000'] });
+    cluster = await ClusterProcesses.start({ slaves: 3, coordination: ['--request-timeout', '60000'] });
   });
 
   after(async () => {
@@ -32,12 +35,6 @@ describe('large values', () => {
     const client = new Redis({ host: HOST, port: cluster.ports.port });
     clients.push(client);
     return client;
-  }
-
-  async function timed(work: () => Promise<unknown>): Promise<number> {
-    const begun = performance.now();
-    await work();
-    return performance.now() - begun;
   }
 
   /** Those that happened so far and are trouble. */
@@ -57,28 +54,28 @@ describe('large values', () => {
     );
 
     let isOver = false;
-    const smallMs: number[] = [];
+    let answered = 0;
     const probing = (async () => {
-      for (let turn = 0; !isOver; turn += 1) {
-        const key = keys[turn % keys.length] ?? '';
-        smallMs.push(await timed(() => (turn % 2 === 0 ? small.get(key) : small.set(key, 'value'))));
+      for (; !isOver; answered += 1) {
+        const key = keys[answered % keys.length] ?? '';
+        await (answered % 2 === 0 ? small.get(key) : small.set(key, 'value'));
       }
     })();
-    const largeMs: number[] = [];
+    const overtakers: number[] = [];
     for (let round = 0; round < ROUNDS; round += 1) {
-      largeMs.push(
-        ...(await Promise.all(writers.map(({ key, client }) => timed(() => client.set(key, VALUE))))),
-      );
+      const first = answered;
+      const writes = writers.map(({ key, client }) => client.set(key, VALUE).then(() => answered - first));
+      overtakers.push(...(await Promise.all(writes)));
     }
     isOver = true;
     await probing;
 
     const after = { epoch: (await cluster.status()).epoch, troubles: await troubles() };
     expect(after, cluster.story).to.deep.equal(before);
-    // One that queues behind large values takes as long as they do.
-    expect(medianOf(smallMs), 'ms for a small command').to.be.lessThan(medianOf(largeMs) / 4);
+    // If small commands queued behind large values, at most one would be answered for each of those.
+    expect(medianOf(overtakers), 'small commands during a large one').to.be.above(LARGE_KEYS.length);
   });
 });
 
 const medianOf = (values: readonly number[]): number =>
-  [...values].sort((a, b) => a - b)[values.length >> 1] ?? Infinity;
+  [...values].sort((a, b) => a - b)[values.length >> 1] ?? 0;

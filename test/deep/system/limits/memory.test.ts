@@ -8,21 +8,20 @@ import {
   removeAll,
   untilHealthy,
 } from '../../../support/processes/piazza-servers.ts';
-import { pause } from '../../../support/processes/program.ts';
+import { until } from '../../../support/processes/program.ts';
 import { smallMachine } from '../../../support/processes/small-machine.ts';
 
 const arrayOf = (element: string, count: number): string => `[${`${element},`.repeat(count - 1)}${element}]`;
 
 /** Garbage may fill the memory until its next collection, which a slow machine postpones. Other errors are thrown. */
 async function withRoom<T>(ask: () => Promise<T>): Promise<T> {
-  for (let tries = 1; ; tries += 1) {
-    try {
-      return await ask();
-    } catch (error) {
-      if (tries === 100 || !String(error).includes('other work holds the memory')) throw error;
-      await pause(200);
-    }
-  }
+  let reply: Promise<T>;
+  const hasRoom = async (): Promise<boolean> => {
+    reply = ask();
+    return !String(await reply.catch(String)).includes('other work holds the memory');
+  };
+  await until('given room', hasRoom, { pollMs: 200 });
+  return reply;
 }
 
 describe('a piazza-server with little memory', () => {

@@ -166,6 +166,7 @@ for (const [title, start, seeds] of [
       for (const seed of seeds)
         survives(`end with a reply or an error, whatever they keep: seed ${seed}`, async () => {
           const { text, commands, batch } = hoardOf(prng(seed));
+          /* eslint-disable eslint-js/no-restricted-syntax -- The clock only ends the sending, and fails nothing. */
           const began = Date.now();
           for (let at = 0; at < commands.length && Date.now() - began < HOARD_MS; at += batch)
             for (const outcome of await Promise.all(commands.slice(at, at + batch).map(outcomeOf)))
@@ -173,6 +174,7 @@ for (const [title, start, seeds] of [
                 expect(outcome, text).to.not.match(
                   /Connection is closed|Error compiling|^UNCERTAIN|internal/,
                 );
+          /* eslint-enable eslint-js/no-restricted-syntax */
         });
     });
   });
