@@ -8,11 +8,8 @@ import type { Status } from '../../../../src/common/message/admin.ts';
 import { manualStep } from '../../../support/manual-step.ts';
 import { type ClusterProcesses, HOST } from '../../../support/processes/cluster-processes.ts';
 import { loadedCluster } from '../../../support/processes/loaded-cluster.ts';
-import { pause, Program } from '../../../support/processes/program.ts';
+import { PATIENCE_MS, Program } from '../../../support/processes/program.ts';
 import { isWhole } from '../../../support/wholeness.ts';
-
-/** Long enough that the load has met every slave. */
-const STEADY_MS = 1_000;
 
 const LOST = 'emergencies.md#Lost partitions';
 
@@ -30,17 +27,17 @@ async function order(
 
 describe('an elastic cluster under load', () => {
   // What is tried is the hand-over, and not whether a busy machine does it within the usual five seconds.
-  const start = loadedCluster({ slave: ['--drain-timeout', '30000'] });
+  const start = loadedCluster({ slave: ['--drain-timeout', `${PATIENCE_MS}`] });
 
   it('takes a fifth slave in and lets one go by order, and clients see no error at the gateway', async () => {
     const { cluster, load } = await start();
     load.start();
-    await pause(STEADY_MS);
+    await load.goOn();
     const newcomer = await cluster.addSlave();
     await cluster.reach('healthy with five', isWhole(5));
     const owned = (await cluster.status()).slaves.find(({ id }) => id === newcomer)?.own.partitions ?? 0;
     expect(owned).to.be.above(0);
-    await pause(STEADY_MS);
+    await load.goOn();
     const leaving = cluster.slave('s2');
     const drain = manualStep('operating.md#Removing a slave', 'drain');
     expect(await order(cluster, ...drain.args))
@@ -59,7 +56,7 @@ describe('an elastic cluster under load', () => {
   it('hands over before a slave ends by a signal, and takes it in again with what it had', async () => {
     const { cluster, load } = await start();
     load.start();
-    await pause(STEADY_MS);
+    await load.goOn();
     const leaving = cluster.slave('s3');
     leaving.signal('SIGTERM');
     expect(await leaving.ended).to.include({ status: 0 });

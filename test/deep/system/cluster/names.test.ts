@@ -36,12 +36,12 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
   }
 
   const ask = async (name: string, command: string): Promise<string> =>
-    (await machines.run('clients', `timeout 2 redis-cli -h ${ADDRESSES[places[name]]} ${command}`)).out;
+    (await machines.run('clients', `redis-cli -h ${ADDRESSES[places[name]]} ${command}`)).out;
 
   const status = async (): Promise<Status | undefined> => decodeStatus(await ask(NAMES[0], 'PIAZZA STATUS'));
 
   const untilSafe = (): Promise<void> =>
-    until('safe', async () => (await status())?.safety?.isSafe === true, { now, withinMs: 60_000 });
+    until('safe', async () => (await status())?.safety?.isSafe === true, { now });
 
   const ROLES = {
     leader: ({ machines: all }: Status) => all.find(({ servers }) => servers[0].state === 'leads').address,
@@ -50,17 +50,13 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
 
   /** Kills each in turn, and starts it again while DNS is as it is. */
   async function failOver(): Promise<void> {
-    for (const [role, addressIn] of Object.entries(ROLES)) {
+    for (const addressIn of Object.values(ROLES)) {
       const [victim] = addressIn(await status()).split(':');
       const survivors = NAMES.filter((name) => name !== victim);
       const from = started.map(({ said }) => said.length);
       await machines.kill(places[victim]);
-      const began = performance.now();
       for (const name of survivors)
         await until(`a write at ${name}`, async () => /^\d/.test(await ask(name, 'INCR n')), { now });
-      console.log(
-        `        without the ${role}, writes went on after ${Math.round(performance.now() - began)} ms`,
-      );
       const news = started.map(({ said }, at) => said.slice(from[at])).join('');
       for (const name of survivors) expect(news).not.to.match(new RegExp(`${name}\\S* declared dead`));
       start(victim);
@@ -73,7 +69,7 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
       `"${args}" from the doctor`,
       async () =>
         (await machines.run('clients', `piazza-client -h ${ADDRESSES.a} -p 6379 status`)).out.includes(args),
-      { now, withinMs: 60_000 },
+      { now },
     );
 
   before(async () => {
@@ -105,7 +101,7 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
     places[NAMES[2]] = 'spare';
     setZone();
     start(NAMES[2]);
-    await until('moved', async () => /^\d/.test(await ask(NAMES[2], 'INCR n')), { now, withinMs: 60_000 });
+    await until('moved', async () => /^\d/.test(await ask(NAMES[2], 'INCR n')), { now });
     await untilSafe();
     await failOver();
   });

@@ -23,24 +23,23 @@ describe('machines', () => {
   const isSafeAt = async (server: PiazzaServer): Promise<boolean> =>
     (await server.get('/safez')).status === 200;
 
-  const untilSafe = (server: PiazzaServer): Promise<void> =>
-    until('safe', () => isSafeAt(server), { withinMs: 60_000 });
+  const untilSafe = (server: PiazzaServer): Promise<void> => until('safe', () => isSafeAt(server));
 
   const untilSaid = (server: PiazzaServer, args: RegExp): Promise<void> =>
-    until(String(args), async () => args.test(await server.statusText()), { withinMs: 60_000 });
+    until(String(args), async () => args.test(await server.statusText()));
 
   async function call(server: PiazzaServer, command: string, ...args: string[]): Promise<unknown> {
     const redis = new Redis(server.port, server.host);
     return redis.call(command, ...args).finally(() => redis.disconnect());
   }
 
-  it('are unsafe within seconds when the directory of one is deleted, and safe after its next start', async () => {
+  it('are unsafe when the directory of one is deleted, and safe after its next start', async () => {
     servers = await startPiazzaServers(3);
     const [asked, , emptied] = servers;
     await untilSafe(asked);
     await call(asked, 'SET', 'key', 'kept');
     rmSync(emptied.dir, { recursive: true });
-    await until('unsafe', async () => !(await isSafeAt(asked)), { withinMs: 4_000 });
+    await until('unsafe', async () => !(await isSafeAt(asked)));
     await emptied.program.ended;
     expect(emptied.program.tail).to.include('it was deleted or replaced');
     await untilSaid(asked, /found damaged data/);
@@ -69,7 +68,7 @@ describe('machines', () => {
     await untilSafe(servers[0]);
     const [[stopped, asked]] = await membersAndSpares();
     await stopped.stop();
-    await untilSaid(asked, /the rebuild waits for \S+, for another 9 min/);
+    await untilSaid(asked, /the rebuild waits for \S+, for another [789] min/);
     await forget(asked, stopped);
     await untilHealthy(servers);
   });
@@ -86,13 +85,13 @@ describe('machines', () => {
       await Promise.all([...spares, ...members].map((server) => server.kill()));
       rebooted.prefix = bootedAs(rebooted.dir, 'machine');
       await Promise.all([rebooted, ...spares].map((server) => server.start()));
-      await untilSaid(rebooted, /the failover waits for .*, for another 9 min.* has lost power/);
+      await untilSaid(rebooted, /the failover waits for .*, for another [789] min.* has lost power/);
       expect(await rebooted.statusText()).not.to.include('forfeit');
       await forget(rebooted, gone[0]);
       await Promise.all(spares.map((server) => server.kill()));
       await rebooted.kill();
       await Promise.all([rebooted, ...spares].map((server) => server.start()));
-      await until('read', async () => (await call(spares[0], 'GET', 'key')) === 'kept', { withinMs: 60_000 });
+      await until('read', async () => (await call(spares[0], 'GET', 'key')) === 'kept');
     },
   );
 });

@@ -4,13 +4,7 @@ import { Cluster, Redis } from 'ioredis';
 import { createCluster } from 'redis';
 
 import { ClusterProcesses, HOST } from '../../../support/processes/cluster-processes.ts';
-import { pause, until } from '../../../support/processes/program.ts';
-
-/** How long a copy may lag behind what is committed. */
-const COPY_LAG_MS = 1_000;
-
-/** node-redis looks for another way when a connection is gone for five seconds, ioredis at once; and failover takes a while. */
-const REFRESH_MS = 15_000;
+import { STATUS_POLL_MS, until } from '../../../support/processes/program.ts';
 
 const KEYS = Array.from({ length: 200 }, (_, number) => `copied:${number}`);
 
@@ -60,7 +54,13 @@ describe('reads from copies', () => {
     });
     const writer = single(cluster.ports.port);
     await Promise.all(KEYS.map((key) => writer.set(key, key)));
-    await pause(COPY_LAG_MS);
+    const readers = cluster.ids.map((id) => single(cluster.location(id).readPort));
+    const isAtBoth = async (key: string): Promise<boolean> => {
+      const replies = await Promise.all(readers.map((reader) => reader.get(key).catch(String)));
+      return replies.filter((reply) => reply === key).length === 2;
+    };
+    const areCopied = async (): Promise<boolean> => (await Promise.all(KEYS.map(isAtBoth))).every(Boolean);
+    await until('every key is read at its owner and its copy', areCopied, { pollMs: STATUS_POLL_MS });
   });
 
   afterEach(() => {
@@ -135,10 +135,10 @@ describe('reads from copies', () => {
       };
       expect(await isWhole()).to.equal(true);
       await cluster.kill('s2');
-      const soon = { withinMs: REFRESH_MS, now: () => cluster.story };
-      await until('every key is read without it', isWhole, soon);
+      const now = (): string => cluster.story;
+      await until('every key is read without it', isWhole, { now });
       await cluster.startAll();
-      await until('every key is read, though copies have moved again', isWhole, soon);
+      await until('every key is read, though copies have moved again', isWhole, { now });
     });
   }
 });

@@ -71,7 +71,7 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
           now.state === 'healthy' && now.slaves.filter(({ state }) => state === 'alive').length === slaves
         );
       },
-      { now: story, withinMs: 60_000 },
+      { now: story },
     );
 
   it('started as the manual says, none is needed: clients count on while each is killed in turn', async () => {

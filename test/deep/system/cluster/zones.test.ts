@@ -2,10 +2,7 @@
 import { expect } from 'chai';
 
 import { loadedCluster } from '../../../support/processes/loaded-cluster.ts';
-import { pause } from '../../../support/processes/program.ts';
 import { isWholeWith } from '../../../support/wholeness.ts';
-
-const STEADY_MS = 500;
 
 const ZONES: Readonly<Record<string, string>> = { s1: 'east', s2: 'east', s3: 'west', s4: 'west' };
 
@@ -18,7 +15,7 @@ describe('four slaves in two zones', () => {
     expect(Object.fromEntries(slaves.map(({ id, zone }) => [id, zone]))).to.deep.equal(ZONES);
 
     load.start();
-    await pause(STEADY_MS);
+    await load.goOn();
     await Promise.all(['s1', 's2'].map((id) => cluster.kill(id)));
     await cluster.reach('healthy with the other zone', isWholeWith('s3', 's4'));
     await load.stop();

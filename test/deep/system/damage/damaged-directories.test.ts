@@ -1,21 +1,19 @@
 /** `piazza-server` on directories with damage that its start finds (I10, I11, I15). */
-import { existsSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { flipAt, placeOf } from '../../../support/damaged-stores.ts';
+import { isIntactRecord } from '../../../../src/slave/tables/record.ts';
+import { flipAt, openAt, placeOf } from '../../../support/damaged-stores.ts';
 import {
   type PiazzaServer,
   removeAll,
   startPiazzaServers,
   untilHealthy,
 } from '../../../support/processes/piazza-servers.ts';
-import { pause, until } from '../../../support/processes/program.ts';
-
-/** Nothing outside shows when the checkpoint is done and the log is trimmed. */
-const CHECKPOINT_MS = 3_000;
+import { STATUS_POLL_MS, until } from '../../../support/processes/program.ts';
 
 const partOf = (server: PiazzaServer, name: string): string => join(server.dir, 'piazza-server', name);
 
@@ -31,6 +29,14 @@ const deleteLog = (dir: string): void =>
   readdirSync(dir)
     .filter((name) => name.startsWith('log.'))
     .forEach((name) => rmSync(join(dir, name)));
+
+/** Throws while the store needs a deleted part of its log. Nothing else shows when a checkpoint has ended that. */
+async function opensAsCopy(dir: string, copy: string): Promise<boolean> {
+  rmSync(copy, { recursive: true, force: true });
+  cpSync(dir, copy, { recursive: true });
+  await openAt(copy, { isIntact: isIntactRecord }).close();
+  return true;
+}
 
 describe('a piazza-server with a damaged directory', () => {
   let servers: readonly PiazzaServer[] = [];
@@ -65,7 +71,7 @@ describe('a piazza-server with a damaged directory', () => {
     await until('a warning', async () =>
       server.program.errors.join().includes('a checkpoint will replace the damaged part of the log'),
     );
-    await pause(CHECKPOINT_MS);
+    await until('mended', () => opensAsCopy(dir, join(server.dir, 'copy')), { pollMs: STATUS_POLL_MS });
     expect(await ask(server, 'SET', 'later', 'written-after')).to.equal('OK');
     await server.kill();
     await server.start();

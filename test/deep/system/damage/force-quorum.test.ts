@@ -49,6 +49,7 @@ describe('a forced quorum at a machine that was restarted', () => {
   afterEach(() => removeAll(servers));
 
   it('names a time before the writes that it has missed, and takes writes by itself', async () => {
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- The server names an instant, which must not lie before this one.
     const begunAt = Date.now();
     servers = await startPiazzaServers(3);
     const [first, second, survivor] = servers as [PiazzaServer, PiazzaServer, PiazzaServer];
@@ -56,6 +57,7 @@ describe('a forced quorum at a machine that was restarted', () => {
     // The file is made before it is written.
     await until('a contact', () => (statSync(contact, { throwIfNoEntry: false })?.size ?? 0) > 0);
     await survivor.kill();
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- The server names an instant, which must not lie after this one.
     const stoppedAt = Date.now();
     const client = new Redis({ host: first.host, port: first.port });
     await client.set('missed', 1).finally(() => client.disconnect());

@@ -8,10 +8,10 @@ import { Redis } from 'ioredis';
 import { PARTITIONS_PRESET } from '../../../../src/common/partition-count.ts';
 import { ClusterProcesses } from '../../../support/processes/cluster-processes.ts';
 import { loadedCluster } from '../../../support/processes/loaded-cluster.ts';
-import { pause } from '../../../support/processes/program.ts';
+import { keepDefaultTimings } from '../../../support/processes/patient.ts';
 
-const STEADY_MS = 1_000;
-const HEALTHY_WITHIN_MS = 15_000;
+// With long leases and timeouts, clients would not notice a gap in the service.
+keepDefaultTimings();
 
 const isKept = ({ journal, slaves }) => journal?.away === 0 && journal.keepers.length === slaves.length + 1;
 const isWell = ({ state, slaves }) => state === 'healthy' && slaves.every((slave) => slave.state === 'alive');
@@ -30,13 +30,13 @@ describe('a cluster whose coordination server loses its directory', () => {
   it('under load is served all the time, and loses no write', async () => {
     const { cluster, load } = await withVoters();
     load.start();
-    await pause(STEADY_MS);
+    await load.goOn();
     await cluster.killCoordination();
     lose(cluster);
     await cluster.startCoordination();
-    await cluster.reach('healthy again', isWell, HEALTHY_WITHIN_MS);
+    await cluster.reach('healthy again', isWell);
     await cluster.reach('kept by everybody again', isKept);
-    await pause(STEADY_MS);
+    await load.goOn();
     await load.stop();
     expect(load.troublesOf('cluster'), cluster.story).to.deep.equal([]);
     await load.readAll();
@@ -46,7 +46,7 @@ describe('a cluster whose coordination server loses its directory', () => {
   it('together with all its processes has every key again', async () => {
     const { cluster, load } = await withVoters();
     load.start();
-    await pause(STEADY_MS);
+    await load.goOn();
     await load.stop();
     await cluster.killAll();
     lose(cluster);

@@ -7,12 +7,15 @@ import { Redis } from 'ioredis';
 import { ClusterProcesses, HOST } from '../../../support/processes/cluster-processes.ts';
 import { freePort } from '../../../support/processes/free-port.ts';
 import { PiazzaServer, removeAll, startPiazzaServers } from '../../../support/processes/piazza-servers.ts';
-import { pause, Program, until } from '../../../support/processes/program.ts';
+import { Program, until } from '../../../support/processes/program.ts';
 
 const KEYS = Array.from({ length: 200 }, (_, at) => `key:${at}`);
 
-/** Longer than the pause between the clone's attempts to register, and far shorter than the failure timeout. */
-const HEAD_START_MS = 700;
+/** The original stands still until the clone has been heard, and must not be declared dead meanwhile. */
+const TIMINGS = ['--failure-timeout', '10000', '--lease', '2500', '--request-timeout', '30000'];
+
+const untilHeard = (clone: Program): Promise<void> =>
+  until('heard', () => clone.tail.includes('may still be in use'), { now: () => clone.tail });
 
 describe('an old copy of the directory of a running slave', () => {
   let cluster: ClusterProcesses;
@@ -20,7 +23,7 @@ describe('an old copy of the directory of a running slave', () => {
   let redis: Redis;
 
   before(async () => {
-    const coordination = ['--replicas', '1', '--failure-timeout', '2000'];
+    const coordination = ['--replicas', '1', ...TIMINGS];
     cluster = await ClusterProcesses.start({ slaves: 3, coordination });
     redis = new Redis({ host: HOST, port: cluster.ports.port }).on('error', () => undefined);
   });
@@ -65,7 +68,7 @@ describe('an old copy of the directory of a running slave', () => {
     const copy = await startClone(`${dir}-copy`);
     cluster.pause('s1');
     await cluster.startCoordination();
-    await pause(HEAD_START_MS);
+    await untilHeard(copy);
     cluster.resume('s1');
     await until('settled', () => copy.isOver || cluster.slave('s1').isOver, { now: () => cluster.story });
     expect(copy.tail).to.contain('its directory is a copy of the one in use');
@@ -80,7 +83,7 @@ describe('an old copy of the directory of a running piazza-server', () => {
   after(() => removeAll(servers));
 
   it('is refused by restarted machines that it reaches first', async () => {
-    servers = await startPiazzaServers(3, ['--failure-timeout', '2000']);
+    servers = await startPiazzaServers(3, TIMINGS);
     const [original, ...others] = servers as readonly [PiazzaServer, PiazzaServer, PiazzaServer]; // Three have started.
     const clone = new PiazzaServer(original.host.replace(/\d+$/, (last) => `${Number(last) + 3}`));
     servers = [...servers, clone];
@@ -93,8 +96,7 @@ describe('an old copy of the directory of a running piazza-server', () => {
     // The clone ends when it is refused, possibly before its ready line.
     void clone.start().catch(() => undefined);
     await Promise.all(others.map((other) => other.start()));
-    const isHeard = (): boolean => clone.program.tail.includes('may still be in use');
-    await until('heard', isHeard, { now: () => clone.program.tail });
+    await untilHeard(clone.program);
     original.program.signal('SIGCONT');
     await until('settled', () => clone.program.isOver || original.program.isOver, {
       now: () => servers.map(({ program }) => program.tail).join('\n'),

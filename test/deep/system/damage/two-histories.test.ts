@@ -30,9 +30,7 @@ describe('two histories', () => {
   }
 
   const untilWritten = (server: PiazzaServer, key: string): Promise<void> =>
-    until('a write', async () => (await using(server, (redis) => redis.set(key, 1))) === 'OK', {
-      withinMs: 60_000,
-    });
+    until('a write', async () => (await using(server, (redis) => redis.set(key, 1))) === 'OK');
 
   before(async () => {
     dir = mkdtempSync(join(tmpdir(), 'piazza-histories-'));
@@ -46,7 +44,7 @@ describe('two histories', () => {
 
   it('are recognized, and the keys of the refused machine can be got back as the manual says', async () => {
     const [reverted, complete, away] = servers;
-    await until('safe', async () => (await reverted.get('/safez')).status === 200, { withinMs: 60_000 });
+    await until('safe', async () => (await reverted.get('/safez')).status === 200);
     await untilWritten(reverted, 'early');
     reverted.program.signal('SIGSTOP');
     cpSync(reverted.dir, join(dir, 'snapshot'), { recursive: true });
@@ -93,9 +91,7 @@ describe('two histories', () => {
 
     rmSync(join(complete.dir, 'piazza-server'), { recursive: true });
     await complete.start();
-    await until('safe again', async () => (await reverted.get('/safez')).status === 200, {
-      withinMs: 60_000,
-    });
+    await until('safe again', async () => (await reverted.get('/safez')).status === 200);
     expect(await reverted.statusText()).not.to.include('two histories');
   });
 

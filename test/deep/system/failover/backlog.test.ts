@@ -11,9 +11,6 @@ import {
   startPiazzaServers,
 } from '../../../support/processes/piazza-servers.ts';
 import { until } from '../../../support/processes/program.ts';
-import { keepDefaultTimings } from '../../../support/processes/patient.ts';
-
-keepDefaultTimings();
 
 /** At a byte a second, no full sync would ever be finished. */
 const OPTIONS = ['--copy-rate', '1', '--log-keep', '65536'];

@@ -3,13 +3,13 @@ import { expect } from 'chai';
 
 import { PiazzaClient } from '../../../../src/client/index.ts';
 import { loadedCluster } from '../../../support/processes/loaded-cluster.ts';
-import { pause } from '../../../support/processes/program.ts';
+import { PATIENCE_MS, pause, until } from '../../../support/processes/program.ts';
 import { keepDefaultTimings } from '../../../support/processes/patient.ts';
 
 keepDefaultTimings();
 
+/** Ten failure timeouts, and more leases. */
 const AWAY_MS = 6_000;
-const STEADY_MS = 1_000;
 
 describe('without its coordination server a cluster', () => {
   const start = loadedCluster();
@@ -18,16 +18,16 @@ describe('without its coordination server a cluster', () => {
     const { cluster, load } = await start();
     const { epoch: before } = await cluster.status();
     load.start();
-    await pause(STEADY_MS);
+    await load.goOn();
     await cluster.killCoordination();
-    const { acknowledged } = load.ledger.counts;
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- The absence must outlast the slaves' timers.
     await pause(AWAY_MS);
-    expect(load.ledger.counts.acknowledged - acknowledged, load.summary).to.be.above(100);
+    await load.goOn();
     await cluster.startCoordination();
     await cluster.reach('healthy again', ({ state, slaves }) => {
       return state === 'healthy' && slaves.every((slave) => slave.state === 'alive');
     });
-    await pause(STEADY_MS);
+    await load.goOn();
     await load.stop();
     expect(load.troublesOf('cluster'), cluster.story).to.deep.equal([]);
     expect((await cluster.status()).epoch, 'nobody had to be fenced').to.equal(before);
@@ -40,22 +40,28 @@ describe('without its coordination server a cluster', () => {
     const addresses = [cluster.ports.port, ...cluster.ids.map((id) => cluster.location(id).port)];
     const client = await PiazzaClient.connect({
       addresses: addresses.map((port) => `127.0.0.1:${port}`),
-      timeoutMs: 20_000,
+      timeoutMs: PATIENCE_MS,
     });
     let isOver = false;
-    const counters = Array.from({ length: 60 }, async (_, number) => {
-      let count = 0;
-      while (!isOver) {
-        const reply = await client.command(['INCR', `counter:${number}`]);
-        expect(reply, `of counter ${number}`).to.equal((count += 1));
-      }
-      return count;
-    });
-    await pause(STEADY_MS);
+    const counts = Array.from({ length: 60 }, () => 0);
+    const counting = Promise.all(
+      counts.map(async (_, number) => {
+        while (!isOver) {
+          const reply = await client.command(['INCR', `counter:${number}`]);
+          expect(reply, `of counter ${number}`).to.equal((counts[number] += 1));
+        }
+      }),
+    );
+    const everyCounterMoves = (): Promise<unknown> => {
+      const before = [...counts];
+      const haveMoved = (): boolean => counts.every((count, number) => count > before[number] + 10);
+      return Promise.race([counting, until('every counter moves', haveMoved)]);
+    };
+    await everyCounterMoves();
     await cluster.killCoordination();
-    await pause(STEADY_MS);
+    await everyCounterMoves();
     isOver = true;
-    expect(Math.min(...(await Promise.all(counters)))).to.be.above(0);
+    await counting;
     await client.close();
   });
 });

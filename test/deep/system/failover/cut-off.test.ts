@@ -9,9 +9,6 @@ import { hasTool } from '../../../support/processes/tools.ts';
 const COORDINATION = '10.0.0.1';
 const SLAVES = { a: '10.0.0.2', b: '10.0.0.3', c: '10.0.0.4' };
 
-/** A window, a look or two, and a busy machine; links look open for ten seconds. */
-const SENT_AWAY_MS = 3_000;
-
 /** Many windows in which nobody asks for anything. */
 const IDLE_MS = 5_000;
 
@@ -50,7 +47,7 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
       const status = decodeStatus(out);
       return status?.state === 'healthy' && status.slaves.every(({ state }) => state === 'alive');
     };
-    await until('healthy', isHealthy, { withinMs: 60_000, now: () => server.said });
+    await until('healthy', isHealthy, { now: () => server.said });
   });
 
   afterEach(async () => {
@@ -58,13 +55,12 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
     machines = undefined;
   });
 
-  it('sends its clients away soon, and tells no slot table until it hears somebody again', async () => {
+  it('sends its clients away, and tells no slot table until it hears somebody again', async () => {
     const { a, ...others } = SLAVES;
     const visitor = await visit(a);
     await at().cut('a', a, { coordination: COORDINATION, ...others });
-    const cutAt = performance.now();
+    // `test/slave/control/isolation.test.ts` asserts how soon.
     await visitor.says('out');
-    expect(performance.now() - cutAt).to.be.below(SENT_AWAY_MS);
     for (const table of ['slots', 'shards', 'nodes'])
       expect(await redis(`-h ${a} -p 7001 cluster ${table}`), table).to.match(/^CLUSTERDOWN .*ask another/);
     expect(await redis(`-h ${others.b} -p 7001 cluster nodes`)).to.include(a);
@@ -73,6 +69,7 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
   it('from its coordination server alone serves on, also when nobody has asked for anything for long', async () => {
     const visitor = await visit(SLAVES.a);
     await at().cut('coordination', COORDINATION, SLAVES);
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- The silence must outlast the slave's timers.
     await pause(IDLE_MS);
     expect(visitor.said).to.equal('in\n');
     for (const key of ['p', 'q', 'r', 's'])

@@ -3,12 +3,7 @@ import { expect } from 'chai';
 
 import type { Status } from '../../../../src/common/message/admin.ts';
 import { loadedCluster } from '../../../support/processes/loaded-cluster.ts';
-import { pause } from '../../../support/processes/program.ts';
-import { keepDefaultTimings } from '../../../support/processes/patient.ts';
 
-keepDefaultTimings();
-
-const STEADY_MS = 1_000;
 const VICTIM = 's2';
 
 const isAlive = ({ slaves }: Status, id: string): boolean =>
@@ -19,19 +14,19 @@ const heldBy = ({ slaves }: Status): ReadonlyMap<string, number> =>
   new Map(slaves.map(({ id, own, previous }) => [id, own.partitions + previous.partitions]));
 
 describe('a cluster that waits for a slave to come back, under load', () => {
-  const start = loadedCluster({ coordination: ['--rejoin-grace', '100000', '--hand-back-grace', '0'] });
+  const start = loadedCluster({ coordination: ['--rejoin-grace', '600000', '--hand-back-grace', '0'] });
 
   it('has another owner at once, makes no copies elsewhere, and gives it back what it had', async () => {
     const { cluster, load } = await start();
     const before = heldBy(await cluster.status());
     load.start();
-    await pause(STEADY_MS);
+    await load.goOn();
     await cluster.kill(VICTIM);
     await cluster.reach(
       'another owner',
       (status) => !isAlive(status, VICTIM) && (heldBy(status).get(VICTIM) ?? 0) === 0,
     );
-    await pause(STEADY_MS);
+    await load.goOn();
     const without = heldBy(await cluster.status());
     for (const [id, held] of before) if (id !== VICTIM) expect(without.get(id), id).to.equal(held);
 

@@ -4,17 +4,12 @@ import { afterEach } from 'mocha';
 
 import { ClusterProcesses } from '../../../support/processes/cluster-processes.ts';
 import { Load } from '../../../support/clients/load.ts';
-import { pause } from '../../../support/processes/program.ts';
+import { PATIENCE_MS } from '../../../support/processes/program.ts';
 import { isWhole } from '../../../support/wholeness.ts';
-import { keepDefaultTimings } from '../../../support/processes/patient.ts';
-
-keepDefaultTimings();
 
 const KEYS = 5_000;
-/** Far more than it takes; how long it takes is tried in the simulated world, where nothing else is busy. */
-const DRAIN_TIMEOUT_MS = 30_000;
-/** Long enough that the load has met every slave. */
-const STEADY_MS = 1_000;
+/** How long the drain takes is tried in the simulated world, where nothing else is busy. */
+const DRAIN_TIMEOUT_MS = PATIENCE_MS;
 
 describe('a slave that is stopped under load', () => {
   let cluster: ClusterProcesses | undefined;
@@ -33,7 +28,7 @@ describe('a slave that is stopped under load', () => {
     load = new Load({ port: cluster.ports.port, keys: KEYS });
     await load.fill();
     load.start();
-    await pause(STEADY_MS);
+    await load.goOn();
     const held = (await cluster.status()).slaves.find(({ id }) => id === 's4');
     expect((held?.own.partitions ?? 0) + (held?.previous.partitions ?? 0)).to.be.above(100);
     const leaving = cluster.slave('s4');

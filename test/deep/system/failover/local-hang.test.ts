@@ -41,7 +41,7 @@ describe('a local cluster', () => {
       .get('key')
       .catch(String)
       .then((reply) => (value = reply));
-    await until('answered', () => value === 'kept', { withinMs: 30_000, now: () => cluster.tail });
+    await until('answered', () => value === 'kept', { now: () => cluster.tail });
     await until('ended', () => cluster.lines.some((line) => line.includes('has ended')));
     expect(() => process.kill(master, 'SIGCONT')).to.throw('ESRCH');
   });

@@ -4,9 +4,6 @@ import { Redis } from 'ioredis';
 
 import { ClusterProcesses, HOST } from '../../../support/processes/cluster-processes.ts';
 import { until } from '../../../support/processes/program.ts';
-import { keepDefaultTimings } from '../../../support/processes/patient.ts';
-
-keepDefaultTimings();
 
 describe('a cluster that wants three copies of every write', () => {
   let cluster: ClusterProcesses | undefined;

@@ -13,9 +13,6 @@ import {
   untilHealthy,
 } from '../../../support/processes/piazza-servers.ts';
 import { until } from '../../../support/processes/program.ts';
-import { keepDefaultTimings } from '../../../support/processes/patient.ts';
-
-keepDefaultTimings();
 
 const ROUNDS = Number(process.env['RESTART_ROUNDS'] ?? 1);
 

@@ -8,12 +8,10 @@ import { Redis } from 'ioredis';
 import { PiazzaClient } from '../../../../src/client/index.ts';
 import { ClusterProcesses, HOST } from '../../../support/processes/cluster-processes.ts';
 import { freePort } from '../../../support/processes/free-port.ts';
-import { pause, Program, until } from '../../../support/processes/program.ts';
+import { PATIENCE_MS, Program, until } from '../../../support/processes/program.ts';
 import { keepDefaultTimings } from '../../../support/processes/patient.ts';
 
 keepDefaultTimings();
-
-const STEADY_MS = 1_000;
 
 describe('a cluster with a coordination server that stands by', () => {
   let cluster;
@@ -49,7 +47,7 @@ describe('a cluster with a coordination server that stands by', () => {
     ]);
     await other.line('ready ');
     const addresses = [cluster.ports.port, port].map((each) => `${HOST}:${each}`);
-    const client = await PiazzaClient.connect({ addresses, timeoutMs: 20_000 });
+    const client = await PiazzaClient.connect({ addresses, timeoutMs: PATIENCE_MS });
     redis = new Redis({ host: HOST, port });
     // It is ready before it has heard the leader.
     await until('served by the standby', async () => (await redis.exists('a')) === 0);
@@ -67,24 +65,24 @@ describe('a cluster with a coordination server that stands by', () => {
         now: () => `${cluster.story}\n${other.tail}`,
       });
     };
-    await pause(STEADY_MS);
+    await everyCounterMoves();
     // As if its machine had vanished: no connection is closed.
     cluster.coordination.signal('SIGSTOP');
     await everyCounterMoves();
     // Only a server that leads replaces a slave.
     await cluster.kill('s1');
     await everyCounterMoves();
-    const hasThreeSlaves = async () => {
-      const { keepers: voters = [], away } = (await client.status()).journal ?? {};
+    const hasThreeSlaves = (votersAway: number) => async () => {
+      const { keepers: voters = [], away = 0 } = (await client.status()).journal ?? {};
       // The server that stands still keeps its vote.
-      return away === 1 && voters.length === 4 && !voters.includes('s1');
+      return away === votersAway && voters.length + away === 5 && !voters.includes('s1');
     };
-    await until('without s1', hasThreeSlaves, {
+    await until('without s1', hasThreeSlaves(1), {
       now: () => `${cluster.story}\n${other.tail}`,
     });
     // It wakes up, still believes that it leads, and is needed again.
     cluster.coordination.signal('SIGCONT');
-    await pause(STEADY_MS);
+    await until('it votes again', hasThreeSlaves(0), { now: () => `${cluster.story}\n${other.tail}` });
     // It knows the other server only from its Sentinel.
     redis = new Redis({ sentinels: [{ host: HOST, port }], name: 'any' }).on('error', () => undefined);
     expect(await redis.incr('through sentinels')).to.equal(1);

@@ -5,9 +5,6 @@ import { Cluster, Redis } from 'ioredis';
 import { ClusterProcesses, HOST } from '../../../support/processes/cluster-processes.ts';
 import { until } from '../../../support/processes/program.ts';
 import { runTool } from '../../../support/processes/tools.ts';
-import { keepDefaultTimings } from '../../../support/processes/patient.ts';
-
-keepDefaultTimings();
 
 describe('a cluster with two-phase replication', () => {
   let cluster: ClusterProcesses;
@@ -67,7 +64,6 @@ describe('a cluster with two-phase replication', () => {
         speaker.disconnect();
         await until('heard by all', () => heard.every((messages) => messages.includes(`from ${port}`)), {
           now: () => JSON.stringify(heard),
-          withinMs: 5_000,
         });
       }
       for (const messages of heard) expect(messages).to.deep.equal(all);
@@ -98,7 +94,7 @@ describe('a cluster with two-phase replication', () => {
 
   it('is shown by the demonstration', async () => {
     const demo = ['--import', 'tsx', 'test/demos/two-phase.ts', '--quick'];
-    const { status, out, err } = await runTool(process.execPath, demo, { withinMs: 60_000 });
+    const { status, out, err } = await runTool(process.execPath, demo);
     expect(status, `${out}${err}`).to.equal(0);
     expect(out).to.match(/ABORTED s5 vetoes all writes/);
   });

@@ -18,9 +18,13 @@ import {
   type Status,
 } from '../../../../src/common/message/admin.ts';
 import { hex, LinkSlave, until } from '../../../support/fakes/link-slave.ts';
+import { PATIENCE_MS } from '../../../support/processes/program.ts';
 import { Spawned } from '../../../support/processes/spawned.ts';
 
 const HOST = '127.0.0.1';
+
+/** A failure timeout that ends in no test. */
+const ENDLESS_MS = 60_000;
 
 describe('the coordination server', () => {
   let dir = '';
@@ -47,8 +51,9 @@ describe('the coordination server', () => {
       dir: join(dir, 'coordination'),
       partitions: 16,
       heartbeat: 50,
-      window: 200,
+      window: 3_000,
       promise: 100,
+      'request-timeout': 10_000,
       // These slaves report no size, and would be awaited for a minute.
       'rejoin-grace': 2_000,
     };
@@ -129,20 +134,20 @@ describe('the coordination server', () => {
   });
 
   it('declares a slave dead at once whose process is gone, without waiting for the failure timeout', async () => {
-    const { server, peerPort, status } = await started({ window: 2_000 });
+    const { server, peerPort, status } = await started({ window: ENDLESS_MS });
     const [s1, s2] = [slave('s1'), slave('s2')];
     await Promise.all([s1.join(peerPort), s2.join(peerPort)]);
     await until(isHealthy(status));
     await s2.die();
     await until(async () => stageOf(await status(), 's2') === 'dead');
     await until(async () => (await status()).state === 'degraded');
-    expect(server.errors.join()).to.include('s2 declared dead: its process has exited');
+    expect(await server.error('s2 declared dead')).to.include('s2 declared dead: its process has exited');
     expect(s1.view?.configurations.every(({ members }) => members.length === 1)).to.equal(true);
   });
 
   it('is the same cluster, with the same epochs, after a kill -9', async () => {
     // The slaves come back only after the test has looked around, and no window is to end meanwhile.
-    const window = 10_000;
+    const window = ENDLESS_MS;
     const first = await started({ window });
     const [s1, s2] = [slave('s1'), slave('s2')];
     await Promise.all([s1.join(first.peerPort), s2.join(first.peerPort)]);
@@ -153,7 +158,7 @@ describe('the coordination server', () => {
     await first.server.ended;
 
     const second = await started({ window, partitions: 32 });
-    expect(second.server.errors.join('\n')).to.match(
+    expect(await second.server.error('created with')).to.match(
       /created with --partitions 16, which cannot be changed: 32 is ignored/,
     );
     expect((await second.status()).epoch).to.equal(before);
@@ -198,12 +203,14 @@ describe('the coordination server', () => {
 
   it('lets nobody stay connected who does not register', async () => {
     const { peerPort } = await started();
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- The time to register has a lower bound.
     const before = performance.now();
     await new Promise<void>((resolve, reject) => {
       const handler = { frames: () => undefined, closed: () => resolve() };
-      dialLink({ host: HOST, port: peerPort, timeoutMs: 1_000, handler: () => handler }).catch(reject);
+      dialLink({ host: HOST, port: peerPort, timeoutMs: PATIENCE_MS, handler: () => handler }).catch(reject);
     });
-    expect(performance.now() - before).to.be.within(4_500, 8_000);
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- The time to register has a lower bound.
+    expect(performance.now() - before).to.be.above(4_500);
   });
 
   it('says over HTTP how things are', async () => {

@@ -13,6 +13,7 @@ import { openDiskStore } from '../../../../src/storage/io/disk-store.ts';
 import { dialLink } from '../../../../src/common/io/link.ts';
 import { slotOf } from '../../../../src/common/slot.ts';
 import { FakeCoordination, PARTITIONS } from '../../../support/fakes/fake-coordination.ts';
+import { PATIENCE_MS, pause } from '../../../support/processes/program.ts';
 import type { Spawned } from '../../../support/processes/spawned.ts';
 import { canTrace } from '../../../support/processes/tools.ts';
 import { type Ports, slaveScene } from '../../../system/programs/slave-scene.ts';
@@ -57,7 +58,8 @@ describe('a slave server', () => {
       const [set, left] = (await redis.multi().set('soon', 'gone', 'PX', 60).pttl('soon').exec()) ?? [];
       expect(set[1]).to.equal('OK');
       expect(left[1]).to.be.within(1, 60);
-      await new Promise((resolve) => setTimeout(resolve, 80));
+      // eslint-disable-next-line eslint-js/no-restricted-syntax -- The pause outlasts the key's time to live.
+      await pause(80);
       expect(await redis.get('soon')).to.equal(null);
       expect(await redis.dbsize()).to.equal(1);
       await eventually(
@@ -108,7 +110,13 @@ describe('a slave server', () => {
   it('counts the keys of a slot, and hands a partition to the gateway in pages', async () => {
     const { port } = await lonely();
     const client = wire(port);
-    await client.ask('SET {t}a 1', 'SET {t}b 2 PX 100000', 'SET {t}c 3', 'SET {t}gone 4 PX 1', 'SET other 5');
+    await client.ask(
+      'SET {t}a 1',
+      'SET {t}b 2 PX 100000000',
+      'SET {t}c 3',
+      'SET {t}gone 4 PX 1',
+      'SET other 5',
+    );
     await eventually(
       () => client.ask(`CLUSTER COUNTKEYSINSLOT ${slotOf('t')}`),
       ([count]) => count === ':3\r\n',
@@ -186,11 +194,13 @@ describe('a slave server', () => {
       const client = wire(ports[0].port);
       await client.ask('SET color ochre');
       second.kill('SIGKILL');
+      // eslint-disable-next-line eslint-js/no-restricted-syntax -- The wait for the copy has a lower bound.
       const sentAt = performance.now();
       const [reply, read] = await client.ask('SET color red', 'GET color');
       expect(reply).to.match(/^-UNCERTAIN /);
       expect(read).to.match(/^-(CLUSTERDOWN|TRYAGAIN) /);
-      expect(performance.now() - sentAt).to.be.within(1_000, 6_000);
+      // eslint-disable-next-line eslint-js/no-restricted-syntax -- `requests.test.ts` asserts the upper bound.
+      expect(performance.now() - sentAt).to.be.above(1_000);
       expect((await client.ask('SET color blue'))[0]).to.match(/^-(CLUSTERDOWN|TRYAGAIN) /);
       await scene.coordination.configure('s1');
       expect((await client.ask('GET color'))[0]).to.match(/ochre|red/);
@@ -221,7 +231,7 @@ describe('a slave server', () => {
         dialLink({
           host,
           port: ports[0].peerPort,
-          timeoutMs: 1_000,
+          timeoutMs: PATIENCE_MS,
           handler: (link) => {
             link.send(Buffer.from('what is this'));
             return { frames: () => undefined, closed: (_, why) => resolve(why) };
@@ -317,7 +327,7 @@ describe('a slave server', () => {
   });
 
   it('leaves in good order: answers, says so, and ends with 0', async () => {
-    const { slave, port } = await lonely('--drain-timeout', '5000');
+    const { slave, port } = await lonely('--drain-timeout', '60000');
     await wire(port).ask('SET a 1');
     slave.kill('SIGTERM');
     await scene.coordination.message('s1', 'hand-over');
@@ -382,7 +392,9 @@ describe('a slave server', () => {
       }
       const again = start('s1');
       await ready(again);
-      expect(again.errors.join()).to.match(/has failed before .*EIO.* moved to .*damaged\.1/);
+      expect(await again.error('has failed before')).to.match(
+        /has failed before .*EIO.* moved to .*damaged\.1/,
+      );
       expect(scene.coordination.registration('s1').store).not.to.equal(store);
     });
   });

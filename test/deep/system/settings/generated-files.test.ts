@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 
 import { askOnce } from '../../../support/clients/asking.ts';
+import { keepDefaultTimings, PATIENT } from '../../../support/processes/patient.ts';
 import {
   PiazzaServer,
   piazzaServers,
@@ -14,6 +15,9 @@ import {
 import { Program, until } from '../../../support/processes/program.ts';
 import { toolOutput } from '../../../support/processes/tools.ts';
 import { FOR_PROTOCOL } from '../../../../src/common/wire/greeting.ts';
+
+// Added options would override a file's timeout, and launchers give `-v` alone.
+keepDefaultTimings();
 
 const LINES = [
   'rename-command FLUSHALL ""',
@@ -44,7 +48,7 @@ async function startWith(server: PiazzaServer, lines: readonly string[]): Promis
 
 for (const count of [1, 3])
   describe(`a generated redis.conf on ${count === 1 ? 'one machine' : 'three machines'}`, () => {
-    const servers = piazzaServers(count);
+    const servers = piazzaServers(count, PATIENT);
     /** Each machine hides one more command, which the others know. */
     const own = ['STRLEN', 'EXISTS', 'TTL'].slice(0, count);
 

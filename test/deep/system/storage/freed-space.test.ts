@@ -36,7 +36,7 @@ describe('a disk that the data has filled', function () {
     const client = (redis = new Redis(cluster.ports.port, HOST));
     const names = await filled(client, 'old');
     await client.del(names.filter((_, index) => index % 2 === 0));
-    await until('a write is taken', () => isTaken(client, 'first'), { withinMs: 30_000 });
+    await until('a write is taken', () => isTaken(client, 'first'));
     const more = await filled(client, 'new');
     expect(more.length, 'most of the space is used again').to.be.above(names.length / 4);
     expect(await client.getBuffer('old:1')).to.deep.equal(VALUE);

@@ -8,7 +8,7 @@ import { expect } from 'chai';
 import { native } from '../../../../src/common/io/native.ts';
 import type { DiskStore } from '../../../../src/storage/io/disk-store.ts';
 import { commit, openAt, put } from '../../../support/damaged-stores.ts';
-import { evictFromPageCache } from '../../../support/processes/page-cache.ts';
+import { evictFromPageCache, PinnedPages, pinProgram } from '../../../support/processes/page-cache.ts';
 import { until } from '../../../support/processes/program.ts';
 
 const TMPFS = 0x01_02_19_94;
@@ -16,11 +16,10 @@ const TMPFS = 0x01_02_19_94;
 const nameAt = (index: number): string => `k${`${index}`.padStart(6, '0')}`;
 const textAt = (index: number): string => `${index}`.padEnd(index % 1_000 === 0 ? 300_000 : 500, 'v');
 
-describe('a store that is not in memory', function () {
-  // The system may evict a page again before a test has looked at it.
-  this.retries(2);
+describe('a store that is not in memory', () => {
   let dir: string;
   let store: DiskStore | undefined;
+  let pinned: PinnedPages | undefined;
 
   async function cold(): Promise<DiskStore['tables']> {
     const first = openAt(dir);
@@ -34,16 +33,29 @@ describe('a store that is not in memory', function () {
     expect(store.tables.isCold).to.equal(true);
     // The fault has read ahead.
     evictFromPageCache(join(dir, 'data.mdb'));
+    pinned = new PinnedPages(join(dir, 'data.mdb'));
     return store.tables;
   }
 
+  /** The system may evict a page at any time, so each is pinned as soon as the store may have seen it. */
+  const untilRead = (isRead: () => boolean): Promise<void> =>
+    until('read', () => {
+      const holds = isRead();
+      pinned.pinCached();
+      return holds;
+    });
+
   before(function () {
     if (native() === undefined || statfsSync(tmpdir()).type === TMPFS) this.skip();
+    // Faults are counted for the whole process.
+    pinProgram();
   });
 
   beforeEach(() => (dir = mkdtempSync(join(tmpdir(), 'piazza-prefetch-'))));
 
   afterEach(async () => {
+    pinned?.release();
+    pinned = undefined;
     await store?.close();
     rmSync(dir, { recursive: true });
   });
@@ -54,7 +66,7 @@ describe('a store that is not in memory', function () {
     const keys = places.map((at) => Buffer.from(nameAt(at)));
     const open = keys.flatMap((key) => tables.prefetch(key) ?? []);
     expect(open).to.have.length.above(30);
-    await until('read', () => open.filter((one) => !one.isDone()).length === 0);
+    await untilRead(() => open.filter((one) => !one.isDone()).length === 0);
 
     const before = process.resourceUsage().majorPageFault;
     const found = keys.map((key) => tables.get(key)?.subarray(4).toString());
@@ -80,7 +92,7 @@ describe('a store that is not in memory', function () {
     const [from, to] = [Buffer.from(nameAt(12_500)), Buffer.from('l')];
     const limit = { records: 1_000, bytes: Infinity };
     expect(tables.prefetchRange(from, to, limit)).to.equal(0);
-    await until('read', () => tables.prefetchRange(from, to, limit) === undefined);
+    await untilRead(() => tables.prefetchRange(from, to, limit) === undefined);
     const cached = tables.prefetchRange(from, to, { records: 7_000, bytes: Infinity });
     expect(cached).to.be.within(1_000, 6_999);
     expect(tables.prefetch(Buffer.from(nameAt(12_500 + cached - 1)))).to.equal(undefined);
@@ -95,7 +107,7 @@ describe('a store that is not in memory', function () {
       awaited.isDone();
       await new Promise((done) => tables.commit([{ kind: 'delete', key: Buffer.from(nameAt(at)) }], done));
     }
-    await until('read', () => awaited.isDone());
+    await untilRead(() => awaited.isDone());
     expect([tables.prefetchRange(from, to, limit), tables.damage]).to.deep.equal([undefined, undefined]);
   });
 

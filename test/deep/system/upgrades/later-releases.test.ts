@@ -98,13 +98,13 @@ describe('a cluster under load', () => {
         await load.fill();
         load.start();
         await operator.restart(sameProtocol, coordination);
-        const backAtMs = performance.now();
+        const whileAway = load.troubles.length;
         for (const slave of slaves) await operator.restart(sameProtocol, slave);
         await expectLaterVersion();
         await load.stop();
         await load.readAll();
         expect(load.ledger.violations, load.summary).to.deep.equal([]);
-        const troubles = load.troubles.filter(({ way, atMs }) => way === 'cluster' || atMs > backAtMs);
+        const troubles = load.troubles.filter(({ way }, at) => way === 'cluster' || at >= whileAway);
         expect(
           troubles.filter((trouble) => !isExpected(trouble)),
           load.summary,

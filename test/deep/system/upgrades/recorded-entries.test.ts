@@ -7,6 +7,7 @@ import { expect } from 'chai';
 
 import { decodeStatus } from '../../../../src/common/message/admin.ts';
 import { Machines, noMachinesReason, type Typed } from '../../../support/processes/machines.ts';
+import { PATIENT } from '../../../support/processes/patient.ts';
 import { until } from '../../../support/processes/program.ts';
 import { hasTool } from '../../../support/processes/tools.ts';
 
@@ -45,7 +46,7 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
   function start(name: Name, list = LIST): Typed {
     const { host, hostname, options } = SERVERS[name];
     const files = `--dir ${dir}/${name} --secret-file ${dir}/secret --protected-mode no`;
-    const line = `hostname ${hostname} && exec piazza-server ${list} ${options} ${files}`;
+    const line = `hostname ${hostname} && exec piazza-server ${list} ${options} ${files} ${PATIENT.join(' ')}`;
     const server = machines.type(host, `unshare --uts sh -c '${line}'`);
     running.set(name, server);
     return server;
@@ -57,12 +58,12 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
   }
 
   const ask = async (name: Name, command: string): Promise<string> =>
-    (await machines.run('clients', `timeout 2 redis-cli -h ${rightly(name)} ${command}`)).out;
+    (await machines.run('clients', `redis-cli -h ${rightly(name)} ${command}`)).out;
 
   async function startAll(): Promise<void> {
     for (const name of NAMES) start(name);
     const status = async () => decodeStatus(await ask('a', 'PIAZZA STATUS'));
-    await until('safe', async () => (await status())?.safety?.isSafe === true, { now, withinMs: 60_000 });
+    await until('safe', async () => (await status())?.safety?.isSafe === true, { now });
     for (const name of NAMES)
       await until(`a write at ${name}`, async () => /^\d/.test(await ask(name, 'INCR n')), { now });
     expect((await status())?.slaves.map(({ id, address }) => `${id} ${address}`)).to.have.members([
