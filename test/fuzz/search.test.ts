@@ -18,8 +18,8 @@ interface Target {
   parse(parts: readonly string[]): unknown;
 }
 
-/** A linear parser needs a small share of this processor time for the longest input, and a quadratic one more. */
-const PARSE_MS_MAX = 1000;
+/** For the longest input, a linear parser needs a small share of so many yardsticks, and a quadratic one more. */
+const YARDSTICKS_MAX = 10;
 const LONG_REPEATS = 50_000;
 
 const ODD_PARTS = [
@@ -136,15 +136,29 @@ function inflated({ samples }: Target): fc.Arbitrary<() => string[]> {
     });
 }
 
-function expectResultOrRefusal(target: Target, parts: readonly string[]): void {
+function processorTimeOf(work: () => unknown): number {
   const start = process.cpuUsage();
+  work();
+  const { user, system } = process.cpuUsage(start);
+  return user + system;
+}
+
+/** Fixed work of a parser's kind, which makes the bound the same on a machine of any speed. */
+const yardstick = processorTimeOf(() =>
+  Array.from({ length: 2 * LONG_REPEATS }, (_, at) => `word ${at}`.split(' ').map((text) => ({ text }))),
+);
+
+function parseOrRefuse(target: Target, parts: readonly string[]): void {
   try {
     target.parse(parts);
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     expect(error.failure.text).to.match(/^[^\r\n]{1,1024}$/);
   }
-  expect(process.cpuUsage(start).user / 1000).to.be.below(PARSE_MS_MAX);
+}
+
+function expectResultOrRefusal(target: Target, parts: readonly string[]): void {
+  expect(processorTimeOf(() => parseOrRefuse(target, parts)) / yardstick).to.be.below(YARDSTICKS_MAX);
 }
 
 for (const [name, target] of Object.entries(TARGETS)) {

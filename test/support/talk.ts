@@ -45,7 +45,7 @@ export class Talk {
     const rest = [
       ['SET', key, value],
       ['DEL', key],
-      ['SET', key, value, 'EX', '100'],
+      ['SET', key, value, 'EX', '100000'],
       ['APPEND', key, 'q'],
       ['GET'],
       ['GET', key, other],

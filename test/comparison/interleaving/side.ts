@@ -1,6 +1,7 @@
 /** The clients of an interleaving at one Redis: a Valkey, or the machines of Piazza. All speak RESP3. */
 import { setTimeout as pause } from 'node:timers/promises';
 
+import { PATIENCE_MS } from '../../support/processes/program.ts';
 import { type Answer, Connection, textsIn, valuesIn } from '../connection.ts';
 import { times } from '../dice.ts';
 
@@ -23,8 +24,6 @@ const BARRIER = 'barrier';
 
 /** A blocked XREAD asks the owner so often before it waits there. */
 const ROUND_TRIPS = 3;
-
-const PATIENCE_MS = 10_000;
 
 const isPush = (reply: Answer): boolean =>
   typeof reply !== 'string' && reply.sign === '>' && !/subscribe$/.test(textsIn(reply)[0] ?? '');

@@ -53,6 +53,7 @@ export class Load {
   readonly #keys: readonly string[];
   readonly #thinkMs: number;
   readonly #random = prng(1);
+  readonly #written: Record<Way, number> = { gateway: 0, cluster: 0 };
   readonly #clients: Readonly<Record<Way, Client>>;
   #workers: readonly Promise<void>[] = [];
   #isStopping = false;
@@ -108,12 +109,11 @@ export class Load {
     });
   }
 
-  /** Resolves when so many more writes have been acknowledged. */
-  async goOn(writes = 500): Promise<void> {
-    const wanted = this.ledger.counts.acknowledged + writes;
-    await until(`${writes} writes further`, () => this.ledger.counts.acknowledged >= wanted, {
-      now: () => this.summary,
-    });
+  /** Resolves when so many more writes have been acknowledged, by these ways together. */
+  async goOn(writes = 500, ways: readonly Way[] = ['gateway', 'cluster']): Promise<void> {
+    const written = (): number => ways.reduce((sum, way) => sum + this.#written[way], 0);
+    const wanted = written() + writes;
+    await until(`${writes} writes further`, () => written() >= wanted, { now: () => this.summary });
   }
 
   /** Lets every command that is under way end. */
@@ -183,6 +183,7 @@ export class Load {
       try {
         await this.#clients[way].set(key, value);
         this.ledger.acknowledge(key, number);
+        this.#written[way] += 1;
         this.longestSilenceMs[way] = Math.max(this.longestSilenceMs[way], performance.now() - quietSince);
         quietSince = performance.now();
       } catch (error) {

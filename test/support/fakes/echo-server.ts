@@ -24,7 +24,13 @@ export const SOCKETS = process.platform === 'linux' ? (['net', 'epoll'] as const
 
 /** Long enough for what has been sent over the loopback to have been looked at. */
 const SETTLE_MS = 60;
-export const settled = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, SETTLE_MS));
+/** A stall can use up that time before any socket is read, so the event loop also gets this many turns. */
+const SETTLE_TURNS = 20;
+
+export async function settled(): Promise<void> {
+  await new Promise((resolve) => setTimeout(resolve, SETTLE_MS));
+  for (let turn = 0; turn < SETTLE_TURNS; turn += 1) await new Promise(setImmediate);
+}
 
 /** A client that reads only when told to, and keeps all it was sent. */
 export class RawClient {

@@ -64,8 +64,8 @@ async function stop(why: string, untimed: Untimed): Promise<void> {
 runProgram({
   name: 'fake',
   log,
-  // The timeout of this stop is 200 ms.
-  stopMs: behaviour === 'saving' ? -7_800 : 0,
+  // The timeout of the stop that saves is 200 ms. No other stop may meet its timeout.
+  stopMs: behaviour === 'saving' ? -7_800 : 120_000,
   inheritance: { input: Buffer.from('its input'), env: { KEPT: 'its variable' } },
   start: async (ending) => {
     if (behaviour === 'no start') throw new Error('port 7000 is already in use: choose another');

@@ -22,6 +22,7 @@ import { decodeToSlave, encodeControl } from '../../../src/common/message/contro
 import type { FenceReply, FromSlave, Registration, ToSlave } from '../../../src/common/message/control.ts';
 import { changeView, type Configuration, type View, viewOf } from '../../../src/common/view.ts';
 import { encodeHeartbeat } from '../../../src/common/wire/datagram.ts';
+import { PATIENCE_MS } from '../processes/program.ts';
 
 const HOST = '127.0.0.1';
 const REDIAL_MS = 200;
@@ -77,7 +78,7 @@ export class LinkSlave {
     this.#link = await dialLink({
       host: HOST,
       port: peerPort,
-      timeoutMs: 1_000,
+      timeoutMs: PATIENCE_MS,
       handler: () => ({
         // It keeps no metadata log, so it need not answer what voters are asked.
         frames: (_link, frames) => {

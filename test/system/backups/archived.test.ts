@@ -34,6 +34,7 @@ describe('an archived server', () => {
     archiver = startArchiver('--connect', address, '--to', archive, '--dir', spool);
     await untilArchived(redis, archiver);
     await redis.set('late', 'in the log');
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- An archive is restorable up to an instant, which must lie after the write.
     await untilArchived(redis, archiver, Date.now() + 100);
     await archiver.kill();
     await redis.flushall();

@@ -12,7 +12,7 @@ import { Redis } from 'ioredis';
 import { slotOf } from '../../../src/common/slot.ts';
 import { recordsIn } from '../../redis/rdb/dump-bytes.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
-import { Program, until } from '../../support/processes/program.ts';
+import { PATIENCE_MS, Program, until } from '../../support/processes/program.ts';
 
 const FILLERS = 60;
 const FILLER = 'x'.repeat(100_000);
@@ -52,7 +52,7 @@ describe('a backup whose partition changes hands', () => {
       '--rate',
       '1048576',
       '--timeout',
-      '30000',
+      `${PATIENCE_MS}`,
     ];
     const backup = new Program('piazza-client', args);
     const isBegun = (): boolean => existsSync(`${file}.tmp`) && statSync(`${file}.tmp`).size > FILLER.length;

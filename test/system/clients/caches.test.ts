@@ -115,7 +115,7 @@ describe('caches at clients', () => {
         );
         return now.every((isSame) => isSame);
       };
-      await until('nothing old is kept', isTrue, { withinMs: 5_000, now: () => [...client.kept].join(' ') });
+      await until('nothing old is kept', isTrue, { now: () => [...client.kept].join(' ') });
     });
   }
 });

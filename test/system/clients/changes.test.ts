@@ -113,7 +113,7 @@ describe('changes of keys', () => {
     const client = connect();
     const [other, third] = [connect(), connect()];
     await client.set('paused', 'before');
-    expect(await client.client('PAUSE', 60_000, 'WRITE')).to.equal('OK');
+    expect(await client.client('PAUSE', 3_600_000, 'WRITE')).to.equal('OK');
     const written = other.set('paused', 'after');
     expect(await third.get('paused')).to.equal('before');
     expect(await client.client('UNPAUSE')).to.equal('OK');

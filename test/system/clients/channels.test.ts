@@ -6,7 +6,7 @@ import { Cluster, Redis } from 'ioredis';
 import { createClient } from 'redis';
 
 import { type ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
-import { until } from '../../support/processes/program.ts';
+import { PATIENCE_MS, until } from '../../support/processes/program.ts';
 import { sharedCluster } from '../../support/processes/shared-cluster.ts';
 
 describe('channels', () => {
@@ -62,7 +62,9 @@ describe('channels', () => {
   });
 
   it('are for ioredis.Cluster and node-redis, too', async () => {
-    const clustered = new Cluster([{ host: HOST, port: cluster.location('s1').port }]);
+    const clustered = new Cluster([{ host: HOST, port: cluster.location('s1').port }], {
+      slotsRefreshTimeout: PATIENCE_MS,
+    });
     ends.push(() => clustered.disconnect());
     const heard: string[] = [];
     clustered.on('message', (channel: string, message: string) => heard.push(`${channel}: ${message}`));

@@ -138,7 +138,7 @@ describe('clients at three machines', () => {
   it('stay paused at a machine that restarts, which repeats no id', async () => {
     const [first, , last] = servers;
     const [admin, oldId] = [connect(first), await connect(last).client('ID')];
-    await admin.call('CLIENT', 'PAUSE', 50_000, 'WRITE');
+    await admin.call('CLIENT', 'PAUSE', 3_600_000, 'WRITE');
     await last.stop();
     await last.start();
     const writer = connect(last);

@@ -6,6 +6,7 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { keepDefaultTimings } from '../../support/processes/patient.ts';
 import {
   type PiazzaServer,
   removeAll,
@@ -15,12 +16,18 @@ import {
 import { pause, type Program, until } from '../../support/processes/program.ts';
 import { describeWith, startServer, valkey9 } from '../../support/processes/real-redis.ts';
 
+// A hung or busy server is judged by the failure timeout.
+keepDefaultTimings();
+
 interface Place {
   readonly host: string;
   readonly port: number;
 }
 
-/** Time for a woken server to run whatever it still would. */
+/** Longer than the failure timeout. */
+const STANDSTILL_MS = 1_000;
+
+/** Longer than the pauses after which a woken server would send a command again. */
 const AFTERMATH_MS = 1_500;
 
 async function sent({ host, port }: Place, text: string): Promise<Socket> {
@@ -73,7 +80,9 @@ function runsWhatWasSent(placeOf: () => Place): void {
   it('stops at a command that would block', async () => {
     (await sent(placeOf(), `${'INCR before\r\n'.repeat(200)}BLPOP none 0\r\nSET after 1\r\n`)).destroy();
     await eventually(placeOf(), 'GET before', '200');
-    await pause(100);
+    await until('nobody is blocked', async () =>
+      String(await ask(placeOf(), 'INFO', 'clients')).includes('blocked_clients:0\r'),
+    );
     await ask(placeOf(), 'RPUSH', 'none', 'kept');
     expect([await ask(placeOf(), 'LPOP', 'none'), await ask(placeOf(), 'GET', 'after')]).to.eql([
       'kept',
@@ -89,10 +98,13 @@ async function givesUpAt(hung: Place, program: Program, elsewhere: Place, closes
   program.signal('SIGSTOP');
   known.write('SET state running\r\n');
   const queued = await sent(hung, 'SET state running\r\n');
-  await pause(1_000);
+  // eslint-disable-next-line eslint-js/no-restricted-syntax -- The standstill must outlast the failure timeout.
+  await pause(STANDSTILL_MS);
   if (closes) for (const socket of [known, queued]) socket.destroy();
   await eventually(elsewhere, 'SET state done', 'OK');
   program.signal('SIGCONT');
+  await eventually(hung, 'SET later 1', 'OK');
+  // eslint-disable-next-line eslint-js/no-restricted-syntax -- It outlasts the server's timers, which tell of nothing.
   await pause(AFTERMATH_MS);
   await eventually(hung, 'EXISTS state', '1');
   expect(await ask(hung, 'GET', 'state')).to.equal('done');
@@ -149,8 +161,10 @@ describe('three machines, with a client that hangs up', () => {
     const script = 'local sum = 0 for i = 1, tonumber(ARGV[1]) do sum = sum + i % 7 end return 1';
     const idle = (await sent(master, 'PING\r\n')).resume();
     for (let steps = 1e7, tookMs = 0; tookMs < 1_000; steps *= 2) {
+      // eslint-disable-next-line eslint-js/no-restricted-syntax -- The script must outlast the failure timeout.
       const beganAt = performance.now();
       expect(await ask(master, 'EVAL', script, '1', 'busy', `${steps}`)).to.equal(1);
+      // eslint-disable-next-line eslint-js/no-restricted-syntax -- The script must outlast the failure timeout.
       tookMs = performance.now() - beganAt;
     }
     expect(idle.destroyed).to.equal(false);
@@ -174,9 +188,15 @@ describe('a server that is stopped', () => {
     const servers = await startPiazzaServers(1);
     try {
       const [server] = servers;
-      const socket = await sent(server, `CLIENT REPLY OFF\r\n${'INCR n\r\nGET n\r\n'.repeat(350)}`);
+      const [socket, other] = [await sent(server, 'PING\r\n'), await sent(server, 'PING\r\n')];
+      await Promise.all([once(socket, 'data'), once(other, 'data')]);
+      const commands = `CLIENT REPLY OFF\r\n${'INCR n\r\nGET n\r\n'.repeat(350)}`;
+      await new Promise((resolve) => socket.write(commands, resolve));
       socket.destroy();
-      await pause(20);
+      // The server has the commands when it answers a later one. A new connection would wait until they have run.
+      other.write('PING\r\n');
+      await once(other, 'data');
+      other.destroy();
       expect(await server.stop()).to.equal(0);
       await server.start();
       await eventually(server, 'GET n', '350');
@@ -195,7 +215,8 @@ describe('a sole server that has stood still', () => {
       await once(socket, 'data');
       server.program.signal('SIGSTOP');
       socket.write('SET state running\r\n');
-      await pause(1_000);
+      // eslint-disable-next-line eslint-js/no-restricted-syntax -- The standstill must outlast the failure timeout.
+      await pause(STANDSTILL_MS);
       server.program.signal('SIGCONT');
       await eventually(server, 'GET state', 'running');
       socket.destroy();

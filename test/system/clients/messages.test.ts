@@ -150,7 +150,7 @@ describe('messages and scripts at three machines', () => {
     let [done, isOver] = [0, false];
     const writers = Array.from({ length: 20 }, async (_, pauseMs) => {
       const client = connect(server).on('error', () => undefined);
-      // Different pauses keep the clients out of step, so that some are always in the midst of a commit.
+      // eslint-disable-next-line eslint-js/no-restricted-syntax -- Different pauses keep the clients out of step, so that some are always in the midst of a commit.
       for (; !isOver; done += 1) await work(client).then(() => pause(pauseMs));
     });
     const ended = Promise.allSettled(writers);

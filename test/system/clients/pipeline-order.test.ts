@@ -3,14 +3,14 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { PATIENCE_MS } from '../../support/processes/program.ts';
 
 describe('a gateway that orders pipelines by connection', () => {
   let cluster: ClusterProcesses;
   let clients: readonly Redis[] = [];
 
   before(async () => {
-    const options =
-      '--pipeline-order connection --replicas 1 --failure-timeout 10000 --request-timeout 30000';
+    const options = `--pipeline-order connection --replicas 1 --failure-timeout ${PATIENCE_MS} --request-timeout ${PATIENCE_MS}`;
     cluster = await ClusterProcesses.start({ slaves: 2, coordination: options.split(' ') });
     clients = [0, 1].map(() => new Redis({ host: HOST, port: cluster.ports.port }));
   });

@@ -28,7 +28,7 @@ CONFIG SET notify-keyspace-events KEA save "" appendonly no maxmemory 0 | CONFIG
 MULTI | CONFIG SET hash-max-listpack-entries 8 | FUNCTION LIST | EXEC | CONFIG GET hash-max-listpack-entries
 FLUSHALL | SELECT 1 | SET {t}a 1 | DBSIZE | KEYS * | RANDOMKEY | SCAN 0 COUNT 1000 | SELECT 0 | EXISTS {t}a | DBSIZE | KEYS * | RANDOMKEY
 SELECT 1 | MOVE {t}a 0 | DBSIZE | MOVE {t}a 1 | SELECT 0 | GET {t}a | COPY {t}a {t}a DB 2 | COPY {t}a {t}a | MOVE {t}a 2 | MOVE {t}a 16 | SELECT 16 | SELECT x | GET {t}a
-SELECT 2 | SET {t}a x EX 1000 | TTL {t}a | OBJECT ENCODING {t}a | APPEND {t}a y | TYPE {t}a | RENAME {t}a {t}b | MGET {t}a {t}b {t}x {t}y | DEL {t}b {t}x {t}y | FLUSHDB | DBSIZE | SELECT 0 | DBSIZE
+SELECT 2 | SET {t}a x EXAT 4102444800 | EXPIRETIME {t}a | OBJECT ENCODING {t}a | APPEND {t}a y | TYPE {t}a | RENAME {t}a {t}b | MGET {t}a {t}b {t}x {t}y | DEL {t}b {t}x {t}y | FLUSHDB | DBSIZE | SELECT 0 | DBSIZE
 MULTI | SET {t}a 0 | SELECT 2 | SET {t}a 2 | GET {t}a | SELECT 99 | EXEC | GET {t}a | SELECT 0 | GET {t}a | MULTI | SELECT 3 | EXEC | EXISTS {t}a
 SELECT 2 | WATCH {t}w | SELECT 0 | SET {t}w x | MULTI | SELECT 1 | GET {t}w | EXEC | DBSIZE
 SELECT 2 | SET {t}w old | WATCH {t}w | SET {t}w new | SELECT 0 | MULTI | SELECT 2 | GET {t}w | EXEC | GET {t}w | MULTI | SELECT 2 | DISCARD | GET {t}w
@@ -130,7 +130,7 @@ describe('habits of Redis', function () {
       const [client, other] = [dial(port), dial(port)];
       const more = Array.from({ length: 1_100 }, (_, index) => `WATCH {t}${index}`);
       await client.say(['WATCH {t}first', ...more, 'PING'].join('\r\n'), '+PONG\r\n');
-      await other.say(`SET {t}first ${performance.now()}`, '+OK\r\n');
+      await other.say(`SET {t}first ${port}`, '+OK\r\n');
       expect(await client.say('MULTI\r\nSET {t}first mine\r\nEXEC', 'QUEUED\r\n*')).to.match(/\*-1\r\n$/);
     });
 

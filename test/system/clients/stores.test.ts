@@ -31,7 +31,7 @@ describe('on a cluster', () => {
       const store = new KeyvRedis<string>(way === 'at the gateway' ? url : { rootNodes: [{ url }] });
       const keyv = new Keyv<string>({ store, namespace: 'keyv' });
       try {
-        await keyv.set('one', 'value', 60_000);
+        await keyv.set('one', 'value', 3_600_000);
         await keyv.setMany(many);
         expect(await keyv.get('one')).to.equal('value');
         expect(await keyv.getMany(many.map(({ key }) => key))).to.deep.equal(many.map(({ value }) => value));
@@ -50,7 +50,7 @@ describe('on a cluster', () => {
     try {
       let asked = 0;
       const load = (): Promise<string> =>
-        cache.wrap('slow', () => Promise.resolve(`answer ${(asked += 1)}`), 60_000);
+        cache.wrap('slow', () => Promise.resolve(`answer ${(asked += 1)}`), 3_600_000);
       expect([await load(), await load(), asked]).to.deep.equal(['answer 1', 'answer 1', 1]);
       expect(await cache.ttl('slow')).to.be.a('number');
       await cache.del('slow');
@@ -67,7 +67,7 @@ describe('on a cluster', () => {
     await client.connect();
     try {
       const store = new RedisStore({ client });
-      const session = { cookie: { originalMaxAge: 60_000 }, user: 'ada' } as unknown as SessionData;
+      const session = { cookie: { originalMaxAge: 3_600_000 }, user: 'ada' } as unknown as SessionData;
       await Promise.all(['a', 'b', 'c'].map((id) => store.set(id, session)));
       await store.touch('a', session);
       expect(await store.get('a')).to.include({ user: 'ada' });

@@ -5,7 +5,7 @@ import { Redis } from 'ioredis';
 import { judge } from '../../judge/linearizability.ts';
 import type { Operation } from '../../judge/history.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
-import { pause, until } from '../../support/processes/program.ts';
+import { until } from '../../support/processes/program.ts';
 
 const PARTITIONS = 16;
 const KEYS = Array.from({ length: 64 }, (_, number) => `key:${number}`);
@@ -42,6 +42,17 @@ describe('a gateway that reads from any', () => {
       }),
     );
 
+  const untilCopied = (keys: readonly string[]): Promise<unknown> =>
+    Promise.all(
+      cluster.ids.map((id) => {
+        const copy = client(cluster.location(id).readPort);
+        return until(
+          `copied to ${id}`,
+          async () => !(await Promise.all(keys.map((key) => copy.get(key)))).includes(null),
+        );
+      }),
+    );
+
   it('tells at every door who owns and who may be read for each part of the ring', async () => {
     const doors = [cluster.ports.port, ...cluster.ids.map((id) => cluster.location(id).port)];
     const places = cluster.ids.map((id) => `${HOST}:${cluster.location(id).port} ${id}`);
@@ -66,7 +77,7 @@ describe('a gateway that reads from any', () => {
   it('spreads the reads of one partition over all who hold it', async () => {
     const writer = client();
     await writer.set('hot', 'value');
-    await pause(1_000);
+    await untilCopied(['hot']);
     const readers = Array.from({ length: 12 }, () => client());
     await Promise.all(readers.map((reader) => reader.ping()));
     const before = await commandsOf();
@@ -81,17 +92,19 @@ describe('a gateway that reads from any', () => {
 
   it('shows each connection its own writes, and writes stay in one order', async () => {
     const history: Operation[] = [];
+    // The judge needs only the order of events.
+    let events = 0;
     const run = async (number: number): Promise<void> => {
       const connection = client();
       for (let round = 0; round < 60; round += 1) {
         const key = `judged:${round % 4}`;
         const value = `${number}.${round}`;
         const command = round < 4 || round % 3 === 0 ? ['SET', key, value] : ['GET', key];
-        const began = performance.now();
+        const began = (events += 1);
         const [name = '', ...args] = command;
         const reply = (await connection.call(name, ...args)) as string | null;
         const id = history.length;
-        history.push({ id, client: `c${number}`, command, began, ended: performance.now(), reply });
+        history.push({ id, client: `c${number}`, command, began, ended: (events += 1), reply });
       }
     };
     await Promise.all(Array.from({ length: 8 }, (_, number) => run(number)));
@@ -102,7 +115,7 @@ describe('a gateway that reads from any', () => {
   it('goes on reading without an error when a copy is killed', async () => {
     const writer = client();
     await Promise.all(KEYS.map((key) => writer.set(key, `value of ${key}`)));
-    await pause(1_000);
+    await untilCopied(KEYS);
     let isOver = false;
     let answered = 0;
     const read = async (): Promise<void> => {
@@ -114,11 +127,11 @@ describe('a gateway that reads from any', () => {
       }
     };
     const readers = Array.from({ length: 6 }, () => read());
-    await pause(500);
+    await until('read', () => answered > 5_000);
     await cluster.kill('s3');
     const atDeath = answered;
     await cluster.reach('without s3', ({ slaves }) => slaves.some(({ state }) => state === 'dead'));
-    await until('read on', () => Promise.resolve(answered > atDeath + 5_000), { withinMs: 10_000 });
+    await until('read on', () => answered > atDeath + 5_000);
     isOver = true;
     await Promise.all(readers);
   });

@@ -213,7 +213,8 @@ describe('keys of several partitions at the gateway', () => {
 
   it('are not hit twice by a numbered script that chooses its key anew, which the library sends plainly', async () => {
     const script = "return(redis.call('INCR','hits:'..redis.call('TIME')[2]))";
-    const once = `PIAZZA ONCE 0123456789abcdef 1 ${Date.now() + 60_000} EVAL ${script} 0`;
+    const endsAt = Number(await run('PIAZZA ONCE')) + 60_000;
+    const once = `PIAZZA ONCE 0123456789abcdef 1 ${endsAt} EVAL ${script} 0`;
     for (const reply of await connect().say(once, once, once)) expect(reply).to.match(/^-NOTONCE/);
     expect(await redis.keys('hits:*')).to.deep.equal([]);
     const client = await PiazzaClient.connect({ addresses: [`${HOST}:${cluster.ports.port}`] });

@@ -35,8 +35,10 @@ describe('one machine of piazza-server', () => {
   });
 
   it('lets a client wait for a replica until its timeout, or until it hangs up', async () => {
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- A lower bound holds on any machine.
     const began = performance.now();
     expect(await client.wait(1, 300)).to.equal(0);
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- A lower bound holds on any machine.
     expect(performance.now() - began).to.be.above(290);
     const untilBlocked = (count: number): Promise<unknown> =>
       until(`${count} are blocked`, async () =>

@@ -126,6 +126,7 @@ describe('append-only files beside a Redis', () => {
     });
 
     it('also in a copy of the volume, where the store looks new', async () => {
+      // eslint-disable-next-line eslint-js/no-restricted-syntax -- The files are dated after the stop, which has the real time.
       const [path, now] = [join(dir, 'dump.rdb'), Math.ceil(Date.now() / 1_000)];
       await noteStop(dir, { warn: (text) => expect.fail(text) });
       writeFileSync(path, dumpWith('ctime', `${now + 10}`));

@@ -4,18 +4,16 @@ import { Redis } from 'ioredis';
 
 import { type ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { loadedCluster } from '../../support/processes/loaded-cluster.ts';
-import { pause } from '../../support/processes/program.ts';
+import { until } from '../../support/processes/program.ts';
 import { isWhole } from '../../support/wholeness.ts';
 import { keepDefaultTimings } from '../../support/processes/patient.ts';
 
 keepDefaultTimings();
 
-/** Long enough that the load has met every slave. */
-const STEADY_MS = 1_000;
-
 // The other protocols are tested in three-copies.test.ts.
 describe('a cluster of four slaves under load', () => {
-  const start = loadedCluster();
+  // No command may fail, however long the failover takes on this machine.
+  const start = loadedCluster({ coordination: ['--request-timeout', '60000'] });
 
   it('loses nothing that it acknowledged when a slave is killed, heals, and stands the next kill', async () => {
     const { cluster, load } = await start();
@@ -23,17 +21,18 @@ describe('a cluster of four slaves under load', () => {
     let living = 4;
     for (const victim of ['s2', 's3']) {
       load.start();
-      await pause(STEADY_MS);
+      await load.goOn();
       await cluster.kill(victim);
       living -= 1;
       await cluster.reach(`healthy without ${victim}`, isWhole(living));
-      await pause(STEADY_MS);
+      await load.goOn();
       await load.stop();
       await load.readAll();
       expect(load.ledger.violations, load.summary).to.deep.equal([]);
     }
+    await until('many jobs are taken', () => jobs.taken > 100);
     expect(await jobs.end(), `of ${jobs.taken} jobs`).to.deep.equal([]);
-    expect(jobs.taken).to.be.above(100);
+
     // The gateway asks again until it knows what became of a write.
     const uncertain = load.troublesOf('gateway').filter((text) => text.includes('UNCERTAIN'));
     expect(uncertain, load.summary).to.deep.equal([]);

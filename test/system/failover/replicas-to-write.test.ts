@@ -3,9 +3,6 @@ import { expect } from 'chai';
 
 import { askOnce } from '../../support/clients/asking.ts';
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
-import { keepDefaultTimings } from '../../support/processes/patient.ts';
-
-keepDefaultTimings();
 
 const ask = ({ host, port }: PiazzaServer, ...commands: readonly string[]): Promise<string> =>
   askOnce({ host, port }, ...commands);

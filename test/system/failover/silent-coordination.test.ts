@@ -7,7 +7,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
+import { mock } from 'node:test';
 
+import { createLog } from '../../../src/common/io/log.ts';
+import { ControlLink } from '../../../src/slave/io/control-link.ts';
 import { FakeCoordination } from '../../support/fakes/fake-coordination.ts';
 import { Spawned } from '../../support/processes/spawned.ts';
 
@@ -19,7 +22,7 @@ server.listen({ host: '127.0.0.1', port: 0, backlog: 1 }, () => {
   process.kill(process.pid, 'SIGSTOP');
 });`;
 
-/** More than wait for one dial of a server that is alone. */
+/** A slave that knows only one server waits so long for a dial. */
 const SOON_MS = 2_000;
 
 describe('a slave whose coordination server is gone', () => {
@@ -57,21 +60,47 @@ describe('a slave whose coordination server is gone', () => {
     expect(second.heard.filter(({ message }) => message.kind === 'register')).to.have.length(1);
   });
 
-  it('does not wait long for the next one in the list, whose machine is gone, too', async () => {
+  /** Returns a port at which no dial is answered. */
+  async function silentPort(): Promise<number> {
     const stopped = spawn(process.execPath, ['-e', STOPPED], { stdio: ['ignore', 'pipe', 'inherit'] });
     gone = stopped;
     const [said] = (await once(stopped.stdout, 'data')) as [Buffer]; // It says nothing else.
     const port = Number(said.toString());
     waiting = [1, 2, 3].map(() => connect(port, '127.0.0.1').on('error', () => undefined));
-    const servers = [first.port, port, second.port].flatMap((each) => [
+    return port;
+  }
+
+  it('passes the next one in the list, whose machine is gone, too', async () => {
+    const servers = [first.port, await silentPort(), second.port].flatMap((each) => [
       '--coordination',
       `127.0.0.1:${each}`,
     ]);
     slave = new Spawned('dist/slave/main.js', ['--id', 's1', ...servers, '--dir', join(folder, 's1')]);
     await slave.line('ready ');
-    const since = performance.now();
+
     await first.close();
     await second.message('s1', 'register');
-    expect(performance.now() - since).to.be.below(SOON_MS);
+  });
+
+  it('does not wait long for such a one, by a simulated clock', async () => {
+    const servers = [await silentPort(), second.port].map((port) => ({ host: '127.0.0.1', port }));
+    await once(waiting[1], 'connect');
+    let dialled = false;
+    const nothing = (): undefined => undefined;
+    const registration = () => ((dialled = true), { kind: 'other-history' });
+    const events = { registration, message: nothing, closed: nothing, unreachable: nothing };
+    const control = new ControlLink({ servers, log: createLog({ format: 'text', level: 'error' }), events });
+    mock.timers.enable({ apis: ['setTimeout'] });
+    try {
+      control.start();
+      for (let ms = 1; ms < SOON_MS && !dialled; ms += 1) {
+        await new Promise(setImmediate);
+        mock.timers.tick(1);
+      }
+    } finally {
+      control.close();
+      mock.timers.reset();
+    }
+    expect(dialled).to.equal(true);
   });
 });

@@ -1,5 +1,6 @@
 /** Writes that wait, for a copy that says nothing or for a slow disk: memory is bounded, and none of them is lost. */
 import { type ChildProcess, spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 
 import { expect } from 'chai';
@@ -9,9 +10,6 @@ import { ClusterProcesses, HOST, type SlaveLocation } from '../../support/proces
 import { memoryOf } from '../../support/processes/memory.ts';
 import { pause, until } from '../../support/processes/program.ts';
 import { changingFlushes, canTrace } from '../../support/processes/tools.ts';
-import { keepDefaultTimings } from '../../support/processes/patient.ts';
-
-keepDefaultTimings();
 
 const MIB = 1 << 20;
 const CLIENTS = 16;
@@ -26,7 +24,7 @@ describe('writes that wait', () => {
 
   before(async () => {
     // Patient enough that nobody is declared dead meanwhile.
-    const coordination = ['--window', '9000', '--promise', '8000', '--request-timeout', '20000'];
+    const coordination = ['--window', '70000', '--promise', '60000', '--request-timeout', '120000'];
     cluster = await ClusterProcesses.start({
       slaves: 2,
       coordination: [...coordination, '--partitions', '16'],
@@ -40,6 +38,16 @@ describe('writes that wait', () => {
   after(() => cluster?.end());
 
   const ownBytes = (id: string): number => memoryOf(cluster.slave(id).pid).own;
+
+  async function mostBytes(id: string): Promise<number> {
+    let most = 0;
+    for (let looks = 0; looks < 20; looks += 1) {
+      // eslint-disable-next-line eslint-js/no-restricted-syntax -- Memory is sampled, and its bound holds at any pace.
+      await pause(100);
+      most = Math.max(most, ownBytes(id));
+    }
+    return most;
+  }
 
   /** Clients that send all they have at once; how many replies of theirs were OK, and how many something else. */
   function write({ port }: SlaveLocation): { readonly ok: number; readonly others: string } {
@@ -71,11 +79,7 @@ describe('writes that wait', () => {
     const before = ownBytes(owner.id);
     cluster.pause(copy);
     const replies = write(owner);
-    let most = 0;
-    for (let looks = 0; looks < 20; looks += 1) {
-      await pause(100);
-      most = Math.max(most, ownBytes(owner.id) - before);
-    }
+    const most = (await mostBytes(owner.id)) - before;
     expect(replies, 'nothing is said before the copy holds it').to.deep.equal({ ok: 0, others: '' });
     expect(most).to.be.lessThan(GROWTH_MAX);
     cluster.resume(copy);
@@ -91,13 +95,10 @@ describe('writes that wait', () => {
       stdio: 'ignore',
     });
     ends.push(() => strace.kill());
-    await pause(200);
+    const status = `/proc/${cluster.slave(owner.id).pid}/status`;
+    await until('traced', () => /^TracerPid:\s+[1-9]/m.test(readFileSync(status, 'latin1')));
     write(owner);
-    let most = 0;
-    for (let looks = 0; looks < 20; looks += 1) {
-      await pause(100);
-      most = Math.max(most, ownBytes(owner.id) - before);
-    }
+    const most = (await mostBytes(owner.id)) - before;
     expect(most).to.be.lessThan(GROWTH_MAX);
   });
 });

@@ -5,10 +5,7 @@ import { after, before } from 'mocha';
 
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { pageAt } from '../../support/clients/page.ts';
-import { until } from '../../support/processes/program.ts';
-import { keepDefaultTimings } from '../../support/processes/patient.ts';
-
-keepDefaultTimings();
+import { PATIENCE_MS, until } from '../../support/processes/program.ts';
 
 const KEY = 'color';
 
@@ -19,7 +16,7 @@ describe('a write that loses its copy while nobody can replace it', () => {
     cluster = await ClusterProcesses.start({
       // The third keeps the owner from believing that it is cut off from everybody.
       slaves: 3,
-      coordination: ['--partitions', '8', '--request-timeout', '1000'],
+      coordination: ['--partitions', '8', '--request-timeout', '3000'],
     });
   });
   after(() => cluster.end());
@@ -37,13 +34,14 @@ describe('a write that loses its copy while nobody can replace it', () => {
       expect(cause, error).to.equal('copy-silent');
 
       const isNamed = (line: string): boolean => line.includes(`UNCERTAIN ${cause}, partition `);
+      await until('logged', () => cluster.slave(owner.id).errors.some(isNamed), { now: () => cluster.story });
       expect(cluster.slave(owner.id).errors.filter(isNamed), cluster.story).to.have.length(1);
       expect(await client.info('piazza')).to.include(`uncertain_${cause}:1`);
 
       cluster.coordination.signal('SIGCONT');
       const counted = `piazza_slave_uncertain_total{slave="${owner.id}",cause="${cause}"} 1`;
       const place = `${HOST}:${cluster.ports.httpPort}/metrics`;
-      const metrics = (): Promise<string> => pageAt(place, { isSecure: false, timeoutMs: 5_000 });
+      const metrics = (): Promise<string> => pageAt(place, { isSecure: false, timeoutMs: PATIENCE_MS });
       await until('counted', async () => (await metrics()).includes(counted), { now: () => cluster.story });
     } finally {
       client.disconnect();

@@ -21,7 +21,7 @@ async function ask({ host, port }: PiazzaServer, name: string, ...args: string[]
 }
 
 describe('a machine of piazza-server that is the last in its list', () => {
-  const servers = piazzaServers(3);
+  const servers = piazzaServers(3, ['--request-timeout', '60000']);
   const [first, second, old] = servers as [PiazzaServer, PiazzaServer, PiazzaServer];
   const now = (): string => servers.map(({ program }) => program.tail).join('\n');
 
@@ -59,6 +59,7 @@ describe('a machine of piazza-server that is the last in its list', () => {
       now,
     });
     expect(await ask(second, 'INCR', 'n')).to.equal(3);
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- It outlasts the timer after which a vote could move.
     await pause(VOTER_CHANGE_MS);
     await old.kill();
     await first.start();

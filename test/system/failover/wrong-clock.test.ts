@@ -1,4 +1,5 @@
 /** A machine's clock is a day ahead for a while: no key goes before its time. */
+/* eslint-disable eslint-js/no-restricted-syntax -- The servers' wrong clocks are compared with the right one. */
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,9 +10,6 @@ import { Redis } from 'ioredis';
 import { jumpingClock, needs, says } from '../../nemesis/faults/clock.ts';
 import { freePort } from '../../support/processes/free-port.ts';
 import { Program } from '../../support/processes/program.ts';
-import { keepDefaultTimings } from '../../support/processes/patient.ts';
-
-keepDefaultTimings();
 
 const DAY_S = 24 * 3_600;
 

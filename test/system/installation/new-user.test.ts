@@ -7,9 +7,13 @@ import { expect } from 'chai';
 
 import { decodeStatus, type Status } from '../../../src/common/message/admin.ts';
 import { freePort } from '../../support/processes/free-port.ts';
+import { keepDefaultTimings } from '../../support/processes/patient.ts';
 import { Program, programFile, until } from '../../support/processes/program.ts';
 import { lives } from '../../support/processes/spawned.ts';
 import { hasTool, runTool, toolOutput } from '../../support/processes/tools.ts';
+
+// The commands are those of the README.
+keepDefaultTimings();
 
 const SLAVES = 3;
 
@@ -116,6 +120,6 @@ describe('one command', () => {
     const children = (await status()).slaves.map(({ pid }) => pid);
     expect(children.filter(lives)).to.have.length(SLAVES);
     await program.kill();
-    await until('gone', () => children.filter(lives).length === 0, { withinMs: 10_000 });
+    await until('gone', () => children.filter(lives).length === 0);
   });
 });

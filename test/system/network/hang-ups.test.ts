@@ -35,7 +35,8 @@ for (const kind of SOCKETS)
       await serve({ commandsMax: 1 });
       const client = await join();
       client.send(['LATER', 'a'], ...commands);
-      await until('the first is handed over', () => scene.echo.handed === 1);
+      // A pause would count towards giving up.
+      while (scene.echo.handed < 1) await new Promise(setImmediate);
       return client;
     }
 
@@ -136,6 +137,7 @@ for (const kind of SOCKETS)
       const [connection] = scene.echo.connections;
       let hasGivenUp = false;
       connection.onGivenUp = () => (hasGivenUp = true);
+      // eslint-disable-next-line eslint-js/no-restricted-syntax -- It outlasts the time after which a client has given up.
       await pause(GIVEN_UP_MS + 20);
       scene.echo.tickets[0].answer(OK);
       await client.hear(5);
@@ -152,6 +154,7 @@ for (const kind of SOCKETS)
       scene.echo.tickets[0].answer(OK);
       while (scene.echo.tickets.length < 2) await new Promise(setImmediate);
       client.socket.end();
+      // eslint-disable-next-line eslint-js/no-restricted-syntax -- The work outlasts the time after which a client has given up.
       for (const end = performance.now() + GIVEN_UP_MS + 50; performance.now() < end;);
       await until('its end is noticed', () => scene.echo.connections[0].hasHungUp());
       scene.echo.tickets[1].answer(OK);
@@ -163,6 +166,7 @@ for (const kind of SOCKETS)
       const client = await stalledWith([['ECHO', 'b']]);
       let hasGivenUp = false;
       scene.echo.connections[0].onGivenUp = () => (hasGivenUp = true);
+      // eslint-disable-next-line eslint-js/no-restricted-syntax -- It outlasts the time after which a client has given up.
       await pause(GIVEN_UP_MS + 20);
       client.socket.destroy();
       await until('the handler is told', () => hasGivenUp);

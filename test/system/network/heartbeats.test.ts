@@ -4,10 +4,10 @@
  */
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { setTimeout as pause } from 'node:timers/promises';
 
 import { expect } from 'chai';
 import { build } from 'esbuild';
+import { readFileSync } from 'node:fs';
 
 import { moduleOptions } from '../../../build/programs.ts';
 import { reachOf } from '../../../src/cli/port-probes.ts';
@@ -20,6 +20,7 @@ import {
   listenForHeartbeats,
 } from '../../../src/coordination/io/heartbeat-listener.ts';
 import type * as senders from '../../../src/slave/io/heartbeat-thread.ts';
+import { pause, until } from '../../support/processes/program.ts';
 
 // As it is built: the sender starts a worker thread, and those read no TypeScript.
 await build({
@@ -31,9 +32,6 @@ const { startHeartbeats } = (await import(
 )) as typeof senders; // Built from there.
 
 const HEARTBEAT_MS = 20;
-
-/** Far beyond what anything here takes; a test that needs it has failed. */
-const PATIENCE_MS = 5_000;
 
 const identity = {
   clusterId: 'c1',
@@ -85,6 +83,9 @@ describe('heartbeats over UDP', () => {
     return started;
   };
 
+  const untilHeard = (count: number): Promise<void> => until(`${count} heard`, () => heard.length >= count);
+  const allRead = (): Promise<void> => new Promise((resolve) => listener.readOnce(resolve));
+
   beforeEach(async () => {
     heard.length = 0;
     unknown = 0;
@@ -109,7 +110,7 @@ describe('heartbeats over UDP', () => {
     startTowards('127.0.0.1');
     const turns = (): readonly number[] => heard.map(({ heartbeat }) => heartbeat.loopCounter);
     // The thread that sends goes on while a busy machine holds the loop up.
-    await until(() => heard.length >= 5 && Math.max(...turns()) > Math.min(...turns()));
+    await until('turning', () => heard.length >= 5 && Math.max(...turns()) > Math.min(...turns()));
     const beats = heard.map(({ heartbeat }) => heartbeat);
     expect(beats[0]).to.include({ ...identity, sequence: 1, commitHung: false });
     expect(beats.map(({ sequence }) => sequence)).to.deep.equal(beats.map((_, index) => index + 1));
@@ -120,70 +121,81 @@ describe('heartbeats over UDP', () => {
     const { counters, setUnheard } = startTowards('127.0.0.1');
     counters.setCommitHung(true);
     setUnheard([slaveId('s2')]);
-    await until(() => heard.some(({ heartbeat }) => heartbeat.unheard.length > 0));
+    await until('told', () => heard.some(({ heartbeat }) => heartbeat.unheard.length > 0));
     const last = heard.at(-1)?.heartbeat;
     expect(last).to.deep.include({ commitHung: true, unheard: ['s2'] });
   });
 
-  it('go on while the main loop is busy, with its counter standing still', async () => {
+  it('go on while the main loop is busy, with its counter standing still', async function () {
+    if (process.platform !== 'linux') this.skip();
     startTowards('127.0.0.1');
-    await until(() => heard.length >= 2);
+    await untilHeard(2);
     const before = heard.length;
-    const end = performance.now() + 15 * HEARTBEAT_MS;
-    while (performance.now() < end); // Busy: neither timers nor sockets get a turn.
-    await until(() => heard.length >= before + 5);
-    const counters = heard.slice(before, before + 5).map(({ heartbeat }) => heartbeat.loopCounter);
-    expect(new Set(counters.slice(1)).size, 'sent while the loop was stuck').to.equal(1);
+    // Neither timers nor sockets get a turn until five more heartbeats wait in the socket.
+    for (const sizes = new Set([undefined]); sizes.size < 7;) sizes.add(waitingAt(listener.port));
+    await allRead();
+    const counters = heard.slice(before).map(({ heartbeat }) => heartbeat.loopCounter);
+    expect(
+      counters.some((counter, at) => counter === counters[at + 3]),
+      counters.join(),
+    ).to.equal(true);
   });
 
   it('are not sent before it is known by whom and to whom', async () => {
     const started = start();
     started.retarget({ host: '127.0.0.1', port: listener.port });
+    await started.started;
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- Several heartbeats would be due in this time.
     await pause(5 * HEARTBEAT_MS);
+    await allRead();
     expect(heard).to.deep.equal([]);
     started.identify(signing);
-    await until(() => heard.length > 0);
+    await untilHeard(1);
   });
 
   it('follow to another coordination server', async () => {
     const started = startTowards('127.0.0.1');
-    await until(() => heard.length > 0);
+    await untilHeard(1);
     await listener.close();
     heard.length = 0;
     listener = await listen('127.0.0.1');
     started.retarget({ host: 'localhost', port: listener.port });
-    await until(() => heard.length > 0);
+    await untilHeard(1);
   });
 
   it('are answered, and the sender hears its own cluster only', async () => {
     const { counters } = startTowards('127.0.0.1');
-    await until(() => heard.length > 0);
+    await untilHeard(1);
     const { heartbeat, from } = heard[0] as Heard;
     const reply = { sequence: heartbeat.sequence, verdict: 'register-afresh' } as const;
     listener.answer(from, identity, { ...reply, clusterId: 'another' });
     listener.answer(from, identity, { ...reply, clusterId: 'c1', sequence: 1_000_000 });
-    await pause(2 * HEARTBEAT_MS);
+    // The sender reads its socket between two heartbeats.
+    await allRead();
+    await untilHeard(heard.length + 3);
     expect([counters.answeredMsAgo(), unknown]).to.deep.equal([Infinity, 0]);
     listener.answer(from, identity, { ...reply, clusterId: 'c1', verdict: 'heard' });
-    await until(() => counters.answeredMsAgo() < PATIENCE_MS);
+    await until('answered', () => counters.answeredMsAgo() < Infinity);
     expect(unknown).to.equal(0);
     listener.answer(from, identity, { ...reply, clusterId: 'c1' });
-    await until(() => unknown === 1);
+    await until('unknown', () => unknown === 1);
   });
 
   it('end with their sender', async () => {
     const started = startTowards('127.0.0.1');
-    await until(() => heard.length > 0);
+    await untilHeard(1);
     await started.stop();
-    await pause(2 * HEARTBEAT_MS);
+    await allRead();
     const count = heard.length;
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- Several heartbeats would be due in this time.
     await pause(5 * HEARTBEAT_MS);
+    await allRead();
     expect(heard).to.have.length(count);
   });
 
   it('may come from nobody we understand: those are counted and not handed on', async () => {
     await sendAll([Buffer.from('hello'), Buffer.alloc(0), Buffer.alloc(2_000)], listener.port);
-    await until(() => listener.malformed() === 3);
+    await until('counted', () => listener.malformed() === 3);
     expect(heard).to.deep.equal([]);
   });
 
@@ -199,8 +211,7 @@ describe('heartbeats over UDP', () => {
     );
     const before = new Promise<number>((resolve) => {
       void sendAll(beats, listener.port, () => {
-        const end = performance.now() + 20;
-        while (performance.now() < end); // The kernel has delivered; nobody has read.
+        // The kernel has delivered them while they were sent, and nobody has read.
         listener.readOnce(() => {
           resolve(heard.length);
         });
@@ -214,7 +225,7 @@ describe('heartbeats over UDP', () => {
     const forged = encodeHeartbeat({ ...beat, sequence: 1 });
     const genuine = encodeHeartbeat({ ...beat, sequence: 2 });
     await sendAll([signed(forged, Buffer.alloc(32, 8)), forged, signed(genuine, KEY)], listener.port);
-    await until(() => heard.length > 0);
+    await untilHeard(1);
     expect(heard.map(({ heartbeat }) => heartbeat.sequence)).to.deep.equal([2]);
     expect([listener.forged(), listener.malformed()]).to.deep.equal([1, 1]);
   });
@@ -237,12 +248,10 @@ describe('heartbeats over UDP', () => {
   });
 });
 
-async function until(isTrue: () => boolean): Promise<void> {
-  const end = performance.now() + PATIENCE_MS;
-  while (!isTrue()) {
-    if (performance.now() > end) throw new Error('waited in vain');
-    await pause(5);
-  }
+/** The bytes that wait in the socket at this port of 127.0.0.1, as Linux writes them. */
+function waitingAt(port: number): string | undefined {
+  const local = `0100007F:${port.toString(16).toUpperCase().padStart(4, '0')}`;
+  return new RegExp(`: ${local} \\S+ \\S+ \\w+:(\\w+)`).exec(readFileSync('/proc/net/udp', 'latin1'))?.[1];
 }
 
 /** Sends them from one socket; `sent` runs in the very turn in which the last one has left. */

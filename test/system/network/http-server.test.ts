@@ -1,4 +1,5 @@
 /** The few pages over HTTP. */
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { get } from 'node:http';
 import { createConnection, type Socket } from 'node:net';
@@ -132,9 +133,16 @@ describe('the HTTP server', () => {
       await Promise.all(group.map((socket) => once(socket, 'connect')));
     }
     expect(await isHealthy()).to.equal(true);
-    await until('all of them are closed', () => half.every(({ destroyed }) => destroyed), {
-      withinMs: 6_000,
-    });
+    await until('all of them are closed', () => half.every(({ destroyed }) => destroyed));
+  });
+
+  it("gives a client only seconds for its headers, by Node's own timer", async () => {
+    let limitMs = Infinity;
+    const note = ({ server: node }): void =>
+      void (limitMs = node.headersTimeout + node.connectionsCheckingInterval);
+    subscribe('http.server.request.start', note);
+    await isHealthy().finally(() => unsubscribe('http.server.request.start', note));
+    expect(limitMs).to.be.at.most(6_000);
   });
 
   it('turns strange bytes and endless headers away', async () => {

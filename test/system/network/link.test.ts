@@ -1,5 +1,7 @@
 /** Links over real sockets: what arrives, in which groups, and how they end. */
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { createConnection, type Socket } from 'node:net';
 
 import { expect } from 'chai';
@@ -16,6 +18,7 @@ import {
 import { socketsOf } from '../../../src/common/io/sockets/sockets.ts';
 import { codeOf } from '../../../src/common/util/thrown.ts';
 import { freePort } from '../../support/processes/free-port.ts';
+import { PATIENCE_MS, until } from '../../support/processes/program.ts';
 
 const host = '127.0.0.1';
 
@@ -70,7 +73,7 @@ for (const isBusy of [false, true])
       const dialled = await dialLink({
         host,
         port: listener.port,
-        timeoutMs: 1000,
+        timeoutMs: PATIENCE_MS,
         isBusy,
         handler: () => here,
         ...(waitingBytesMax === undefined ? {} : { waitingBytesMax }),
@@ -197,21 +200,22 @@ describe('dialling', () => {
 
   it('a port where nobody listens is refused', async () => {
     const port = await freePort();
-    expect(await codeOfDialling(host, port, 1000)).to.equal('ECONNREFUSED');
-    expect(await probePort(host, port, 1000)).to.equal('refused');
+    expect(await codeOfDialling(host, port, PATIENCE_MS)).to.equal('ECONNREFUSED');
+    expect(await probePort(host, port, PATIENCE_MS)).to.equal('refused');
   });
 
   it('a port where somebody listens is open', async () => {
     const listener = await listenLinks({ host, port: 0, accepted: () => new Ear() });
-    expect(await probePort(host, listener.port, 1000)).to.equal('open');
+    expect(await probePort(host, listener.port, PATIENCE_MS)).to.equal('open');
     await listener.close();
   });
 
   it('a process that ends a moment later is found to be gone, and one that stays is not', async () => {
-    const going = await listenLinks({ host, port: 0, accepted: () => new Ear() });
+    const probed = new Ear();
+    const going = await listenLinks({ host, port: 0, accepted: (link) => probed.take(link) });
     const staying = await listenLinks({ host, port: 0, accepted: () => new Ear() });
-    const replies = Promise.all([going, staying].map(({ port }) => isGone(host, port, 1000)));
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    const replies = Promise.all([going, staying].map(({ port }) => isGone(host, port, PATIENCE_MS)));
+    await probed.until(() => probed.link !== undefined);
     await going.close();
     expect(await replies).to.deep.equal([true, false]);
     await staying.close();
@@ -224,14 +228,11 @@ describe('dialling', () => {
     try {
       const port = Number(await new Promise((resolve) => stopped.stdout.once('data', resolve)));
       stopped.kill('SIGSTOP');
-      // The system lets a few in on the stopped one's behalf; then it falls silent.
-      const replies: string[] = [];
-      for (let dials = 0; dials < 8 && !replies.includes('silent'); dials += 1) {
-        const filler = createConnection({ host, port }).on('error', () => undefined);
-        sockets.push(filler);
-        replies.push(await probePort(host, port, 100));
-      }
-      expect(replies).to.include('silent');
+      await until('stopped', () => readFileSync(`/proc/${stopped.pid}/stat`, 'latin1').includes(') T '));
+      // The system lets two in on the stopped one's behalf; then it falls silent.
+      sockets.push(...[1, 2, 3, 4].map(() => createConnection({ host, port }).on('error', () => undefined)));
+      await once(sockets[1], 'connect');
+      expect(await probePort(host, port, 100)).to.equal('silent');
       expect(await codeOfDialling(host, port, 100)).to.equal('ETIMEDOUT');
     } finally {
       stopped.kill('SIGKILL');

@@ -10,8 +10,9 @@ import type { SlaveRecord, View } from '../../../src/common/view.ts';
 import type { PeerMessage } from '../../../src/slave/peers/messages.ts';
 import { PeerLinks } from '../../../src/slave/io/peer-links.ts';
 import { GRACE_MS } from '../../../src/slave/peers/data-watch.ts';
+import { settled } from '../../support/fakes/echo-server.ts';
 import { settings } from '../../support/fakes/gateway-world.ts';
-import { pause, until } from '../../support/processes/program.ts';
+import { PATIENCE_MS, pause, until } from '../../support/processes/program.ts';
 
 const HOST = '127.0.0.1';
 const KEYS = { a: newStoreKey(), b: newStoreKey() };
@@ -102,11 +103,10 @@ describe('links between slaves', () => {
     };
     for (const { links } of [b, a]) links.follow(view);
     looking = setInterval(() => {
-      for (const { links } of [a, b]) links.lookAround(500);
+      for (const { links } of [a, b]) links.lookAround(PATIENCE_MS);
     }, 50);
-    await until('both connections are made', () => way.sockets.length === 2);
-    // The second is in use a moment after it was made.
-    await pause(200);
+    await until('the second connection is greeted', () => way.sockets[1]?.bytesWritten > 0);
+    await settled();
   });
 
   afterEach(async () => {
@@ -122,10 +122,12 @@ describe('links between slaves', () => {
     await until('the ping has come', () => b.heard.includes('ping'));
     expect(b.heard).to.deep.equal(['ping']);
 
+    a.links.lookAround(PATIENCE_MS);
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- It outlasts the time after which data is overdue.
     await pause(GRACE_MS + 500);
     b.heard.length = 0;
     a.links.send(to, [PING]);
-    await pause(300);
+    await settled();
     expect(b.heard, 'while data is overdue').to.deep.equal([]);
   });
 
@@ -140,7 +142,7 @@ describe('links between slaves', () => {
 
   it('end with either of their two connections, and are made anew', async () => {
     way.sockets[1]?.destroy();
-    await until('they are made anew', () => way.sockets.length === 4);
+    await until('they are made anew', () => way.sockets.length >= 4);
     for (const { heard } of [a, b])
       expect(heard.filter((arg) => /ed$/.test(arg))).to.deep.equal(['opened', 'closed', 'opened']);
   });

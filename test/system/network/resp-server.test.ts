@@ -7,12 +7,16 @@ import { type RespLimits, serveResp } from '../../../src/redis/frontend/connecti
 import { requestLimits } from '../../../src/redis/resp/request.ts';
 import { OK } from '../../../src/common/reply.ts';
 import { Echo, RawClient, settled, SOCKETS, TAKEN } from '../../support/fakes/echo-server.ts';
+import { until } from '../../support/processes/program.ts';
 import { echoScene } from './echo-scene.ts';
 
 /** An address that a server on 127.0.0.1 takes for that of another machine. */
 const elsewhere = Object.values(networkInterfaces())
   .flat()
   .find((address) => address?.family === 'IPv4' && !address.internal)?.address;
+
+// eslint-disable-next-line eslint-js/no-restricted-syntax -- A connection's times lie between two readings of the clock.
+const wallMs = (): number => Date.now();
 
 for (const kind of SOCKETS)
   describe(`RESP server on ${kind}`, () => {
@@ -394,10 +398,7 @@ for (const kind of SOCKETS)
         isForReads,
         readOnly,
       ]);
-      expect(seen).to.deep.equal([
-        [1, false, false],
-        [2, true, true],
-      ]);
+      expect(seen.map(String)).to.deep.equal(['1,false,false', '2,true,true']);
       await scene.server.close();
       expect(await RawClient.connect(port).catch((error: unknown) => error)).to.have.property(
         'code',
@@ -408,20 +409,20 @@ for (const kind of SOCKETS)
 
     it('knows how much each client has brought and taken, and when it was last active', async () => {
       await serve();
+      const earliest = wallMs();
       const client = await join();
+      await until('it is accepted', () => scene.echo.connections.length === 1);
+      const latest = wallMs();
       await settled();
       const [connection] = scene.echo.connections;
-      const before = connection?.lastActiveAtMs ?? 0;
-      expect(before - (connection?.openedAtMs ?? 0)).to.be.within(-5, 5);
+      const before = connection.lastActiveAtMs;
+      for (const atMs of [before, connection.openedAtMs]) expect(atMs).to.be.within(earliest - 5, latest + 5);
       client.send(['ECHO', 'a']);
       await client.hear(7);
       expect((connection?.lastActiveAtMs ?? 0) - before).to.be.at.least(1);
-      expect(connection?.lastActiveAtMs).to.be.at.most(Date.now() + 1);
-      expect(scene.server.traffic).to.deep.equal({
-        read: '*2\r\n$4\r\nECHO\r\n$1\r\na\r\n'.length,
-        reads: 1,
-        written: 7,
-      });
+      expect(connection?.lastActiveAtMs).to.be.at.most(wallMs() + 1);
+      const read = '*2\r\n$4\r\nECHO\r\n$1\r\na\r\n'.length;
+      expect(scene.server.traffic).to.deep.equal({ read, reads: 1, written: 7 });
     });
 
     it('knows its clients by number and address', async () => {

@@ -4,6 +4,7 @@ import { expect } from 'chai';
 import { prng } from '../../../src/common/util/prng.ts';
 import { ClusterProcesses } from '../../support/processes/cluster-processes.ts';
 import { RawClient } from '../../support/fakes/echo-server.ts';
+import { withSeeds } from '../../support/seeds.ts';
 import { END, Talk } from '../../support/talk.ts';
 
 const CONNECTIONS = 40;
@@ -12,18 +13,22 @@ describe('slaves with different sockets', () => {
 
   after(() => Promise.all(clusters.map((cluster) => cluster.end())));
 
-  it('give the same replies', async () => {
+  before(async () => {
     for (const kind of ['net', 'auto']) {
       const slave = ['--sockets', kind, '--durability', 'os'];
       clusters.push(await ClusterProcesses.start({ slaves: 1, coordination: ['--replicas', '1'], slave }));
     }
-    const seed = Date.now() % 1_000_000;
-    const talk = new Talk(prng(seed));
-    for (let number = 1; number <= CONNECTIONS; number += 1) {
-      const pieces = talk.pieces(talk.bytes());
-      const heard = await Promise.all(clusters.map((cluster) => repliesTo(cluster, pieces)));
-      expect(heard[1], `connection ${number} of seed ${seed}`).to.equal(heard[0]);
-    }
+  });
+
+  withSeeds('sockets-agree', (seed) => {
+    it('give the same replies', async () => {
+      const talk = new Talk(prng(seed));
+      for (let number = 1; number <= CONNECTIONS; number += 1) {
+        const pieces = talk.pieces(talk.bytes());
+        const heard = await Promise.all(clusters.map((cluster) => repliesTo(cluster, pieces)));
+        expect(heard[1], `connection ${number}`).to.equal(heard[0]);
+      }
+    });
   });
 });
 

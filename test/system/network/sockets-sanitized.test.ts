@@ -4,7 +4,7 @@
  * Nothing in JavaScript guards the memory that is given to the system (`common/io/sockets/system.ts`). The address
  * sanitizer does: it ends a process that lets the system read or write beyond a buffer. For longer than CI has time:
  *
- *   FUZZ_SECONDS=600 npx mocha --config .mocharc.system.json test/system/network/sockets-sanitized.test.ts
+ *   FUZZ_ROUNDS=5000 npx mocha --config .mocharc.system.json test/system/network/sockets-sanitized.test.ts
  */
 import { existsSync } from 'node:fs';
 
@@ -14,6 +14,7 @@ import { below, type Prng, prng } from '../../../src/common/util/prng.ts';
 import { ClusterProcesses } from '../../support/processes/cluster-processes.ts';
 import { RawClient } from '../../support/fakes/echo-server.ts';
 import { pause } from '../../support/processes/program.ts';
+import { withSeeds } from '../../support/seeds.ts';
 import { Talk } from '../../support/talk.ts';
 
 const SANITIZER = ['x86_64', 'aarch64']
@@ -23,7 +24,8 @@ const SANITIZER = ['x86_64', 'aarch64']
 /** Node handles its own signals, and frees nothing when it ends. */
 const OPTIONS = 'detect_leaks=0:handle_segv=0:detect_odr_violation=0';
 
-const SECONDS = Number(process.env['FUZZ_SECONDS'] ?? 2);
+/** How often each client connects. */
+const ROUNDS = Number(process.env['FUZZ_ROUNDS'] ?? 20);
 const CLIENTS = 20;
 
 describe('memory that is given to the system', () => {
@@ -43,21 +45,21 @@ describe('memory that is given to the system', () => {
 
   after(() => cluster.end());
 
-  it('is only what was meant, whatever clients do', async function () {
-    const seed = Date.now() % 1_000_000;
-    const until = Date.now() + SECONDS * 1_000;
-    const ports = [cluster.location('s1').port, cluster.ports.port];
-    const rude = Array.from({ length: CLIENTS }, async (_, index) => {
-      const random = prng(seed + index);
-      while (Date.now() < until) await misbehave(random, ports[index % 2] ?? 0);
+  withSeeds('sockets-sanitized', (seed) => {
+    it('is only what was meant, whatever clients do', async () => {
+      const ports = [cluster.location('s1').port, cluster.ports.port];
+      const rude = Array.from({ length: CLIENTS }, async (_, index) => {
+        const random = prng(seed + index);
+        for (let round = 0; round < ROUNDS; round += 1) await misbehave(random, ports[index % 2] ?? 0);
+      });
+      await Promise.all(rude);
+      for (const port of ports) {
+        const client = await RawClient.connect(port);
+        client.send(['ECHO', 'alive']);
+        expect(await client.hear(11)).to.equal('$5\r\nalive\r\n');
+        client.socket.destroy();
+      }
     });
-    await Promise.all(rude);
-    for (const port of ports) {
-      const client = await RawClient.connect(port);
-      client.send(['ECHO', 'alive']);
-      expect(await client.hear(11), `seed ${seed}`).to.equal('$5\r\nalive\r\n');
-      client.socket.destroy();
-    }
   });
 });
 
@@ -70,10 +72,12 @@ async function misbehave(random: Prng, port: number): Promise<void> {
   for (const piece of talk.pieces(below(random, 5) === 0 ? noise : talk.bytes())) {
     if (client.closed || below(random, 200) === 0) break;
     client.socket.write(piece);
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- A random pause varies what the server has read by then.
     if (below(random, 10) === 0) await pause(below(random, 3));
   }
   const isEnding = below(random, 3) === 0;
   if (isEnding) client.socket.end();
+  // eslint-disable-next-line eslint-js/no-restricted-syntax -- A random pause varies what the server has read by then.
   await pause(below(random, 20));
   // Node 20 does not end a process that has reset a socket while it was ending it.
   if (isEnding || below(random, 2) === 0) client.socket.destroy();

@@ -21,7 +21,7 @@ import { SlaveConnections } from '../../../src/gateway/io/slave-connections.ts';
 import { ControlLink } from '../../../src/slave/io/control-link.ts';
 import { PeerLinks } from '../../../src/slave/io/peer-links.ts';
 import { settings } from '../../support/fakes/gateway-world.ts';
-import { until } from '../../support/processes/program.ts';
+import { PATIENCE_MS, until } from '../../support/processes/program.ts';
 
 const [RIGHT, WRONG] = ['127.0.0.2', '127.0.0.3'];
 const log = createLog({ format: 'text', level: 'error', name: 'test' });
@@ -136,7 +136,7 @@ describe('a name that leads to another server', () => {
     await answering(WRONG, port, undefined, secretOf('b'));
     const handler = () => ({ frames: nothing, closed: nothing });
     const dial = () =>
-      dialLink({ host, port, timeoutMs: 5_000, secret, handler }).then(
+      dialLink({ host, port, timeoutMs: PATIENCE_MS, secret, handler }).then(
         ({ remoteAddress }) => remoteAddress,
         () => 'failed',
       );

@@ -49,8 +49,10 @@ function behavesAsRedis(start: () => Promise<Started>): void {
 
   it('waits for replicas that it lacks until the timeout', async () => {
     await redis.set('awaited', '1');
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- A lower bound holds on any machine.
     const beganAt = performance.now();
     expect(await redis.wait(5, 500)).to.be.below(5);
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- A lower bound holds on any machine.
     expect(performance.now() - beganAt).to.be.at.least(450);
   });
 

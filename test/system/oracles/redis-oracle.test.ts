@@ -260,6 +260,7 @@ describeWith(valkey9(), 'the commands beside a real Valkey', function (program) 
     database = 0,
   ): Promise<void> {
     await redis.connection.ask([[Buffer.from('SELECT'), Buffer.from(`${database}`)]]);
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- The model needs the real server's time.
     model.now = stamp(Date.now());
     const mine = batch.map((args) => wireOf(model.answer(args, database), protocol));
     expectAlike(batch, mine, await saidBy(redis, batch));
@@ -301,6 +302,7 @@ describeWith(valkey9(), 'the commands beside a real Valkey', function (program) 
     for (let count = 0; count < COMMANDS / 4; count += BATCH) {
       const batch = Array.from({ length: BATCH }, random.next);
       const calls = batch.map((args) => [...script, ...args]);
+      // eslint-disable-next-line eslint-js/no-restricted-syntax -- The model needs the real server's time.
       model.now = stamp(Date.now());
       const mine = calls.map((args) => wireOf(model.answer(args)));
       expectAlike(batch, mine, await redis.connection.ask(calls));

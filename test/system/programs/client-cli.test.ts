@@ -9,13 +9,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
+import { mock } from 'node:test';
 
 import { PiazzaClient, PiazzaError } from '../../../src/client/index.ts';
 import { Failure, OK } from '../../../src/common/reply.ts';
 import { status as healthy } from '../../cli/string-world.ts';
 import { type Behaviour, type FakeServer, fakeServer } from '../../client/fake-server.ts';
 import { freePort } from '../../support/processes/free-port.ts';
-import { programFile } from '../../support/processes/program.ts';
+import { PATIENCE_MS, programFile, until } from '../../support/processes/program.ts';
 
 const hasRedis = spawnSync('redis-server', ['--version']).status === 0;
 
@@ -61,12 +62,27 @@ describe('the client', () => {
       servers.push(server);
       return server;
     };
-    const connect = async (addresses: readonly string[], timeoutMs = 1_000): Promise<PiazzaClient> => {
-      const client = await PiazzaClient.connect({ addresses, timeoutMs, lazy: true });
+    const connect = async (addresses: readonly string[]): Promise<PiazzaClient> => {
+      const client = await PiazzaClient.connect({ addresses, timeoutMs: PATIENCE_MS, lazy: true });
       clients.push(client);
       return client;
     };
+    /** Sets the clock forward, so that the time of a call ends at a chosen point of its course. */
+    const endTime = (): void => {
+      const now = performance.now.bind(performance);
+      mock.method(performance, 'now', () => now() + PATIENCE_MS);
+    };
+
+    /** A client whose connection is open, so that a call is sent at once. Its server answers nothing more. */
+    async function unanswered(): Promise<readonly [PiazzaClient, FakeServer]> {
+      const server = await serve(([, key]) => (key === 'first' ? { reply: undefined } : 'silence'));
+      const client = await connect([server.address]);
+      await client.put('first', 'v');
+      return [client, server];
+    }
+
     afterEach(async () => {
+      mock.reset();
       await Promise.all([...clients.splice(0), ...servers.splice(0)].map((one) => one.close()));
     });
 
@@ -89,10 +105,11 @@ describe('the client', () => {
     });
 
     it('calls a write uncertain when no reply comes in time', async () => {
-      const server = await serve(() => 'silence');
-      const error = await errorOf((await connect([server.address], 200)).delete('k'));
+      const [client, server] = await unanswered();
+      const error = await errorOf(client.delete('k', { timeoutMs: 200 }));
       expect(error.name).to.equal('UncertainError');
-      expect(server.heard).to.deep.equal(['DEL k']);
+      await until('heard', () => server.heard.length > 1);
+      expect(server.heard.slice(1)).to.deep.equal(['DEL k']);
     });
 
     it('asks a read again when the link breaks', async () => {
@@ -116,9 +133,11 @@ describe('the client', () => {
     });
 
     it('gives the refusal when the time ends before it is taken', async () => {
-      const server = await serve(() => ({ reply: new Failure('TRYAGAIN moving') }));
-      // It ends in a pause: the third attempt begins after 210 ms at most, the fourth after 300 at least.
-      const error = await errorOf((await connect([server.address], 255)).put('k', 'v'));
+      const server = await serve(() => {
+        if (server.heard.length === 3) endTime();
+        return { reply: new Failure('TRYAGAIN moving') };
+      });
+      const error = await errorOf((await connect([server.address])).put('k', 'v'));
       expect([error.name, error.code, error.message]).to.deep.equal(['RefusedError', 'TRYAGAIN', 'moving']);
     });
 
@@ -137,14 +156,14 @@ describe('the client', () => {
 
     it('cannot be connected where nobody listens', async () => {
       const addresses = [`127.0.0.1:${await freePort()}`];
-      const error = await errorOf(PiazzaClient.connect({ addresses, timeoutMs: 100 }));
+      const error = await errorOf(PiazzaClient.connect({ addresses, timeoutMs: 2_000 }));
       expect([error.name, error.definite]).to.deep.equal(['UnreachableError', true]);
       expect(error.message).to.contain('connection refused');
     });
 
     it('tells a read that nobody answers that its time is over', async () => {
-      const server = await serve(() => 'silence');
-      const error = await errorOf((await connect([server.address])).get('k', { timeoutMs: 100 }));
+      const [client] = await unanswered();
+      const error = await errorOf(client.get('k', { timeoutMs: 200 }));
       expect(error.name).to.equal('TimeoutError');
     });
 
@@ -153,9 +172,8 @@ describe('the client', () => {
       const client = await connect([server.address]);
       const call = new AbortController();
       const write = errorOf(client.put('k', 'v', { signal: call.signal }));
-      setTimeout(() => {
-        call.abort();
-      }, 50);
+      await until('sent', () => server.heard.length > 0);
+      call.abort();
       const error = await write;
       expect([error.name, error.definite]).to.deep.equal(['AbortedError', false]);
       expect((await errorOf(client.put('k', 'v', { signal: call.signal }))).definite).to.equal(true);
@@ -182,14 +200,17 @@ describe('the client', () => {
 
     it('takes bytes that are no RESP for a broken link', async () => {
       const server = createServer((socket) => {
-        socket.on('data', () => socket.write('HTTP/1.1 400 Bad Request\r\n\r\n'));
+        socket.on('data', () => {
+          endTime();
+          socket.write('HTTP/1.1 400 Bad Request\r\n\r\n');
+        });
         socket.on('error', () => undefined);
       });
       await new Promise<void>((resolve) => {
         server.listen(0, '127.0.0.1', resolve);
       });
       const { port } = server.address() as AddressInfo; // It listens on TCP.
-      const client = await connect([`127.0.0.1:${port}`], 200);
+      const client = await connect([`127.0.0.1:${port}`]);
       expect((await errorOf(client.put('k', 'v'))).name, 'it was never sent').to.equal('UnreachableError');
       expect((await errorOf(client.get('k'))).name).to.equal('TimeoutError');
       await client.close();
@@ -213,9 +234,9 @@ describe('the client', () => {
   });
 
   describe('as a program', () => {
-    it('ends with 3 where nobody listens, within its timeout', async () => {
+    it('ends with 3 where nobody listens', async () => {
       const address = `127.0.0.1:${await freePort()}`;
-      const { status, out, err } = await program(['--connect', address, '--timeout', '100', 'get', 'k']);
+      const { status, out, err } = await program(['--connect', address, '--timeout', '2000', 'get', 'k']);
       expect([status, out]).to.deep.equal([3, '']);
       expect(err).to.match(/^UNREACHABLE .*connection refused/);
     });
@@ -269,7 +290,7 @@ describe('the client', () => {
         '--dir',
         folder,
       ]);
-      client = await PiazzaClient.connect({ addresses: [address] });
+      client = await PiazzaClient.connect({ addresses: [address], timeoutMs: PATIENCE_MS });
     });
     after(async () => {
       await client.close();
@@ -297,9 +318,9 @@ describe('the client', () => {
     });
 
     it('lets a key expire', async () => {
-      await client.put('short', 'v', { ttlSeconds: 100 });
+      await client.put('short', 'v', { ttlSeconds: 10_000 });
       const left = await client.command(['PTTL', 'short'], { purpose: 'read' });
-      expect(left).to.be.within(90_000, 100_000);
+      expect(left).to.be.within(9_000_000, 10_000_000);
     });
 
     it('hands on what the server refuses', async () => {

@@ -15,11 +15,20 @@ import type { Gateway } from '../../../src/gateway/io/port.ts';
 import { serveGateway } from '../../../src/gateway/io/gateway-server.ts';
 import { openAccounts } from '../../support/fakes/dispatcher-options.ts';
 import { settings } from '../../support/fakes/gateway-world.ts';
-import { until } from '../../support/processes/program.ts';
+import { PATIENCE_MS, until } from '../../support/processes/program.ts';
 import { DatasetState } from '../../../src/redis/frontend/session/dataset-state.ts';
 
 const PARTITIONS = 4;
+/** Only for the tests that wait for it. */
 const REQUEST_TIMEOUT_MS = 600;
+
+let requestTimeoutMs: number;
+const settingsNow = (): View['settings'] => ({
+  ...settings,
+  partitions: PARTITIONS,
+  requestTimeoutMs,
+  failureTimeoutMs: PATIENCE_MS,
+});
 
 /** A slave as far as the gateway can see: keys, the right to refuse, and silence. */
 class FakeSlave {
@@ -119,7 +128,7 @@ function viewOf(owners: readonly FakeSlave[], count: number, dead: readonly Fake
   return {
     clusterId: 'c',
     epoch: epoch(count),
-    settings: { ...settings, partitions: PARTITIONS, requestTimeoutMs: REQUEST_TIMEOUT_MS },
+    settings: settingsNow(),
     slaves: new Map(records.map((record) => [record.id, record])),
     configurations: owners.map(({ id }) => ({
       epoch: epoch(count),
@@ -138,7 +147,8 @@ describe('gateway, over sockets', () => {
   let client: Redis;
   let strangers: Server[];
 
-  beforeEach(async () => {
+  async function open(timeoutMs: number): Promise<void> {
+    requestTimeoutMs = timeoutMs;
     strangers = [];
     s1 = await new FakeSlave('s1').listen();
     s2 = await new FakeSlave('s2').listen();
@@ -147,7 +157,7 @@ describe('gateway, over sockets', () => {
       host: '127.0.0.1',
       port: 0,
       peerPort: 1,
-      settings: { ...settings, partitions: PARTITIONS, requestTimeoutMs: REQUEST_TIMEOUT_MS },
+      settings: settingsNow(),
       readFrom: 'owner',
       // Fake slaves conduct no rounds.
       pipelineOrder: 'partition',
@@ -164,13 +174,18 @@ describe('gateway, over sockets', () => {
     gateway.updateView(viewOf([s1, s2, s1, s2], 1), nothingLost);
     client = new Redis({ port: gateway.port, maxRetriesPerRequest: 0, retryStrategy: () => undefined });
     client.on('error', () => undefined);
-  });
+  }
 
-  afterEach(async () => {
+  async function close(): Promise<void> {
     client.disconnect();
     await Promise.all([gateway.close(), s1.close(), s2.close()]);
     for (const stranger of strangers) stranger.close();
-  });
+  }
+
+  beforeEach(() => open(PATIENCE_MS));
+  afterEach(close);
+
+  const beImpatient = (): Promise<void> => close().then(() => open(REQUEST_TIMEOUT_MS));
 
   it('takes every key from a client that knows nothing of clusters', async () => {
     const names = Array.from({ length: 500 }, (_, place) => `key:${place}`);
@@ -217,9 +232,10 @@ describe('gateway, over sockets', () => {
   it('waits out a refusal, in order, and says RESUME', async () => {
     s1.refusing = s2.refusing = 'TRYAGAIN moving';
     const writes = ['1', '2', '3', '4'].map((value) => client.set('a', value));
-    setTimeout(() => {
-      s1.refusing = s2.refusing = undefined;
-    }, 60);
+    await until('tried again', () =>
+      [...s1.heard, ...s2.heard].some((line) => line.startsWith('PIAZZA RESUME')),
+    );
+    s1.refusing = s2.refusing = undefined;
     expect(await Promise.all(writes)).to.deep.equal(['OK', 'OK', 'OK', 'OK']);
     expect(await client.get('a')).to.equal('4');
   });
@@ -234,29 +250,36 @@ describe('gateway, over sockets', () => {
     await s3.close();
   });
 
-  it('answers within its time when nobody can', async () => {
-    await client.get('a');
+  // `test/gateway/gateway.test.ts` shows on a simulated clock that the answer is not late either.
+  it('answers after its time when nobody can', async () => {
+    await beImpatient();
+    await until('linked', async () => (await client.get('a')) === null);
     await Promise.all([s1.close(), s2.close()]);
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- A lower bound holds on any machine.
     const start = performance.now();
     expect(await client.get('a').catch(String)).to.match(/CLUSTERDOWN/);
-    expect(performance.now() - start).to.be.within(REQUEST_TIMEOUT_MS - 50, REQUEST_TIMEOUT_MS + 300);
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- A lower bound holds on any machine.
+    expect(performance.now() - start).to.be.at.least(REQUEST_TIMEOUT_MS - 50);
   });
 
   it('finds a slave again that was started anew', async () => {
     await client.set('a', '1');
     const { port } = s1;
     await s1.close();
-    setTimeout(() => void s1.listen(port), 100);
-    expect(await Promise.all(['a', 'b', 'c', 'd'].map((name) => client.get(name)))).to.include('1');
+    const values = Promise.all(['a', 'b', 'c', 'd'].map((name) => client.get(name)));
+    await until('a read waits', () => gateway.counters.waiting > 0);
+    await s1.listen(port);
+    expect(await values).to.include('1');
   });
 
   it('sends what was on its way to a slave that is declared dead to the next owner', async () => {
     await client.set('a', '1');
     s1.silent = s2.silent = true;
     const write = client.set('a', '2').catch(String);
+    await until('the write is on its way', () => gateway.counters.inFlight === 1);
     const other = new Redis({ port: gateway.port });
     const read = other.get('a');
-    await new Promise((resolve) => setTimeout(resolve, 50));
+    await until('the read is on its way', () => gateway.counters.inFlight === 2);
     const s3 = await new FakeSlave('s3').listen();
     s3.keys.set('a', Buffer.from('from the copy'));
     gateway.updateView(viewOf([s3, s3, s3, s3], 2, [s1, s2]), nothingLost);
@@ -274,6 +297,7 @@ describe('gateway, over sockets', () => {
   });
 
   it('has nothing to do with a slave that talks nonsense', async () => {
+    await beImpatient();
     const liar = createServer((socket) =>
       socket.on('error', () => undefined).end('HTTP/1.1 400 Bad Request\r\n\r\n'),
     );

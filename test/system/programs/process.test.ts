@@ -48,6 +48,7 @@ describe('a program', function () {
       await program.line('started');
       program.kill(signal);
       await program.line('stopped');
+      // eslint-disable-next-line eslint-js/no-restricted-syntax -- It outlasts the time in which a second signal is ignored.
       await pause(2_100);
       program.kill(signal);
       expect(await program.ended).to.deep.equal({ status, signal: undefined });

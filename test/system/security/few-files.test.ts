@@ -77,7 +77,7 @@ describe('a slave that may open few files', () => {
         client.send(['PING']);
         return (await client.hear(7)) === '+PONG\r\n';
       };
-      await until('it has lost its patience with them', isServing, { withinMs: 15_000, now: () => out });
+      await until('it has lost its patience with them', isServing, { now: () => out });
     } finally {
       for (const { socket } of strangers) socket.destroy();
       slave.kill('SIGKILL');

@@ -120,6 +120,7 @@ describe('a piazza-server with mutual TLS and a password', () => {
     const { guards, unknownCommands } = (await usage()) ?? {};
     expect(unknownCommands).to.deep.equal([{ name: 'member', count: 1 }]);
     expect(guards).to.include({ isExposed: false, needsLogin: true, isProtected: true });
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- A certificate expires at an instant.
     expect(guards?.certificateExpiresAt).to.be.closeTo(Date.now() + 10 * DAY_MS, DAY_MS);
   });
 

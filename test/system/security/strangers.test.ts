@@ -19,10 +19,11 @@ import { encodePeer } from '../../../src/slave/peers/codec.ts';
 import type { PeerMessage } from '../../../src/slave/peers/messages.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { LinkSlave } from '../../support/fakes/link-slave.ts';
-import { pause, until } from '../../support/processes/program.ts';
+import { PATIENT } from '../../support/processes/patient.ts';
+import { PATIENCE_MS, pause, until } from '../../support/processes/program.ts';
 import { isWhole } from '../../support/wholeness.ts';
 
-const FAILURE_TIMEOUT_MS = 600;
+const FAILURE_TIMEOUT_MS = Number(PATIENT[PATIENT.indexOf('--failure-timeout') + 1]);
 
 const LATER_COPY: PeerMessage = {
   kind: 'copy-begin',
@@ -99,7 +100,8 @@ describe('a stranger at the ports of a cluster', () => {
       const beat = encodeHeartbeat({ clusterId, slave, store, bootNonce: boot.nonce, ...counts });
       socket.send(signed(beat, Buffer.alloc(32)), cluster.ports.peerPort, HOST);
     }
-    await pause(3 * FAILURE_TIMEOUT_MS);
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- A slave that was silenced would be declared dead in this time.
+    await pause(2 * FAILURE_TIMEOUT_MS);
     socket.close();
     await once(socket, 'close');
   });
@@ -116,7 +118,7 @@ describe('a stranger at the ports of a cluster', () => {
     const link = await dialLink({
       host: HOST,
       port: to?.peerPort ?? 0,
-      timeoutMs: 1_000,
+      timeoutMs: PATIENCE_MS,
       handler: () => ({
         frames: () => expect.fail('it was greeted'),
         closed: (_, why) => {

@@ -25,6 +25,7 @@ class Work {
     this.#inTurn += 1;
     this.done += 1;
     this.mostInTurn = Math.max(this.mostInTurn, this.#inTurn);
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- Slices are measured in time, and a slower machine only fills them sooner.
     for (const end = performance.now() + 1; performance.now() < end;);
   }
 }

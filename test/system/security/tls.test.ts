@@ -23,7 +23,7 @@ import { ClusterProcesses, HOST } from '../../support/processes/cluster-processe
 import { Echo, RawClient, serveEcho, settled, SOCKETS } from '../../support/fakes/echo-server.ts';
 import { pageAt } from '../../support/clients/page.ts';
 import { hasTool } from '../../support/processes/tools.ts';
-import { programFile, until } from '../../support/processes/program.ts';
+import { PATIENCE_MS, programFile, until } from '../../support/processes/program.ts';
 import { FOR_PROTOCOL } from '../../../src/common/wire/greeting.ts';
 
 const run = promisify(execFile);
@@ -213,7 +213,10 @@ describe('a cluster with a certificate', function () {
 
     const login = { username: 'app', password: PASSWORD };
     const single = new Redis({ host: HOST, port, tls, ...login });
-    const clustered = new Cluster([{ host: HOST, port }], { redisOptions: { tls, ...login } });
+    const clustered = new Cluster([{ host: HOST, port }], {
+      redisOptions: { tls, ...login },
+      slotsRefreshTimeout: PATIENCE_MS,
+    });
     expect(await single.get('a')).to.equal('private');
     expect(await clustered.append('a', ' private')).to.equal(15);
     single.disconnect();
@@ -266,7 +269,7 @@ describe('a cluster with a certificate', function () {
     const place = `${HOST}:${cluster.ports.httpPort}/commands`;
     const reply = await pageAt(place, {
       isSecure: true,
-      timeoutMs: 5_000,
+      timeoutMs: PATIENCE_MS,
       json: [['SET', 'b', 'x']],
       password: PASSWORD,
     });
@@ -302,6 +305,7 @@ describe('a cluster with a certificate', function () {
     const steady = new Redis({ host: HOST, port, tls, password: PASSWORD });
     let ends = 0;
     steady.on('close', () => (ends += 1));
+    await steady.incr('count');
     const old = await serial();
     authority.sign('server');
     await until('the new one is shown', async () => {

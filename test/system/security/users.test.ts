@@ -8,7 +8,7 @@ import { Cluster, Redis } from 'ioredis';
 
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { RawClient } from '../../support/fakes/echo-server.ts';
-import { Program, until } from '../../support/processes/program.ts';
+import { PATIENCE_MS, Program, until } from '../../support/processes/program.ts';
 
 const NEEDED = /NOAUTH/;
 
@@ -72,7 +72,7 @@ describe('a cluster with passwords', () => {
     const whole = connected(
       new Cluster([{ host: HOST, port: cluster.location('s1').port }], {
         redisOptions: { password: 'first' },
-        slotsRefreshTimeout: 5_000,
+        slotsRefreshTimeout: PATIENCE_MS,
       }),
     );
     for (const key of ['a', 'b', 'c']) expect(await whole.set(key, '1')).to.equal('OK');

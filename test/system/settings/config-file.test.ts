@@ -113,6 +113,7 @@ describe('the redis.conf of a machine', () => {
 
   it('counts as edited after an earlier rewrite, but not by its own write', async () => {
     const { conf } = start('requirepass old\n');
+    // eslint-disable-next-line eslint-js/no-restricted-syntax -- The rewrite is dated before the file, which has the real time.
     const earlier = { ...NO_REWRITE, version: Date.now() - 60_000 };
     expect(
       [earlier, conf.rewriteAfter(NO_REWRITE)].map(({ version }) =>

@@ -160,7 +160,9 @@ describe('piazza-server with a redis.conf', () => {
     const popped = blocked.ask('BLPOP jobs 0');
     expect(await idle.ask('CONFIG SET timeout 1')).to.equal('+OK');
     await idle.closed;
-    await askOnce(main, AUTH, 'CONFIG SET timeout 0', 'LPUSH jobs j');
+    // This client, too, is closed if it is held up for a second.
+    await until('turned off', async () => (await askOnce(main, AUTH, 'CONFIG SET timeout 0')) === '+OK');
+    await askOnce(main, AUTH, 'LPUSH jobs j');
     expect(await popped).to.equal('*2 $4 jobs $1 j');
     expect(await subscriber.ask('PING')).to.include('pong');
     for (const asker of askers) asker.close();

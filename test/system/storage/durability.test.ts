@@ -20,8 +20,6 @@ import type { Durability } from '../../../src/storage/wal/group-commit.ts';
 
 const child = await bundledProgram('test/system/storage/store-child.ts');
 const DELAY_MS = 200;
-/** So long that a commit that waited for it cannot be taken for one that a busy machine held up. */
-const NOT_WAITED_FOR_MS = 1_000;
 
 /** The lines that a command has printed when it is over. With as many as `most`, it is killed. */
 async function linesOf(command: ChildProcess, most = Infinity): Promise<readonly string[]> {
@@ -97,15 +95,16 @@ describe('what a store on disk calls done', () => {
     });
   }
 
+  it('does not wait for fdatasync with os', async () => {
+    expect(await linesOf(start(process.execPath, node(dir, 'os', 'hang'), 'inherit'))).to.deep.equal([
+      'done',
+    ]);
+  });
+
   (canTrace() ? describe : describe.skip)('on a disk that strace makes slow or broken', () => {
     it('waits for fdatasync with fsync', async () => {
       const [shortest] = await timesOf('fsync', 'log.0', DELAY_MS);
       expect(shortest).to.be.above(DELAY_MS * 0.9);
-    });
-
-    it('does not wait for fdatasync with os', async () => {
-      const [, longest] = await timesOf('os', 'log.0', NOT_WAITED_FOR_MS);
-      expect(longest).to.be.below(NOT_WAITED_FOR_MS * 0.5);
     });
 
     it('is never said after a failed fdatasync, and the failure is told once', async () => {

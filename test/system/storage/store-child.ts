@@ -4,11 +4,13 @@
  *      store-child.ts DIR fsync|direct|os hold        puts held=yes, says "ready", waits
  *      store-child.ts DIR fsync|direct|os count       commits 0, 1, 2, …; prints each number when it is done
  *      store-child.ts DIR fsync|direct|os trickle     the same with pauses, so that it outlasts many flushes of `os`
- *      store-child.ts DIR fsync|direct|os time         prints the shortest and the longest of some commits, in milliseconds
+ *      store-child.ts DIR fsync|direct|os time         prints the shortest of some commits, in milliseconds
+ *      store-child.ts DIR fsync|direct|os hang        commits while a flush never ends, and says "done"
  *
  * A failure of the store is printed as a line that begins with "failed", and reads are tried after it.
  */
-import { writeSync } from 'node:fs';
+import fs, { writeSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 
 import { openDiskStore, type DiskStore } from '../../../src/storage/io/disk-store.ts';
 import type { Change } from '../../../src/common/store/ordered-store.ts';
@@ -76,6 +78,15 @@ const actions: Record<string, () => Promise<void>> = {
   },
   count: () => count(false),
   trickle: () => count(true),
+  hang: async () => {
+    let isHanging = false;
+    Object.assign(fs, { fdatasync: () => (isHanging = true), fdatasyncSync: () => say('waited') });
+    syncBuiltinESMExports();
+    while (!isHanging) await commit(put('a', 'before'));
+    for (let round = 0; round < 5; round += 1) await commit(put('a', 'meanwhile'));
+    say('done');
+    process.exit(0);
+  },
   time: async () => {
     await commit(put('warm', 'up'));
     // Until the tree takes it over, which happens a quarter of a second after.
@@ -86,7 +97,7 @@ const actions: Record<string, () => Promise<void>> = {
       await commit(put('a', Buffer.alloc(3_000, 'a')));
       times.push(performance.now() - start);
     }
-    say(`${Math.min(...times)} ${Math.max(...times)}`);
+    say(`${Math.min(...times)}`);
     process.exit(0);
   },
 };

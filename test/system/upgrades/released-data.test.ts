@@ -390,6 +390,7 @@ const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)
 function environmentFor(dir: string): NodeJS.ProcessEnv {
   const file = join(dir, 'killed-at');
   if (!existsSync(file)) return process.env;
+  // eslint-disable-next-line eslint-js/no-restricted-syntax -- The servers' clock is set back to an instant.
   const agoMs = Date.now() - Number(readFileSync(file, 'utf8'));
   const clock = encodeURIComponent(`const { now } = Date; Date.now = () => now() - ${agoMs};`);
   return { ...process.env, NODE_OPTIONS: `--import=data:text/javascript,${clock}` };
@@ -474,8 +475,8 @@ describe('data of a released version', () => {
 
       const source = await startServer(program, '--dir', join(dir, 'source'));
       const from = ['--from', `redis://127.0.0.1:${source.port}`];
-      // The comparison of both sides takes half of the default pause, and more beside other tests.
-      const args = ['--dir', join(dir, 'spool'), ...from, '--cut-over', '--pause', '20'];
+      // The comparison of both sides must fit into the pause on any machine.
+      const args = ['--dir', join(dir, 'spool'), ...from, '--cut-over', '--pause', '120'];
       const { status, out, err } = await runClient(redis.options.port ?? 0, 'move-in', ...args).finally(() =>
         source.stop(),
       );

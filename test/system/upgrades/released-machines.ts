@@ -5,6 +5,7 @@ import { AbstractConnector, Redis } from 'ioredis';
 
 import { Network } from '../../support/doors/network.ts';
 import { Machines, type Typed } from '../../support/processes/machines.ts';
+import { PATIENT } from '../../support/processes/patient.ts';
 import { STATUS_POLL_MS, until } from '../../support/processes/program.ts';
 import { isWhole } from '../../support/wholeness.ts';
 
@@ -37,7 +38,10 @@ export async function startRing(machines: Machines, dir: string): Promise<Redis>
     machines.type(machine, `${line} --secret-file ${join(dir, 'secret')} --protected-mode no`);
   const files = `--dir ${join(dir, 'coordination')} --users-file ${join(dir, 'users')}`;
   const servers = [
-    start('one', `coordination-server --host ${ADDRESSES.one} ${files} --partitions 8 --min-replicas 2`),
+    start(
+      'one',
+      `coordination-server --host ${ADDRESSES.one} ${files} --partitions 8 --min-replicas 2 ${PATIENT.join(' ')}`,
+    ),
     ...SLAVES.map(([machine, host], at) => {
       const own = `--id s${at} --host ${host} --dir ${join(dir, `s${at}`)}`;
       return start(machine, `slave-server ${own} --coordination ${ADDRESSES.one}:17000`);
