@@ -45,16 +45,8 @@ describe('a slave server', () => {
       expect(await redis.set('color', 'ochre')).to.equal('OK');
       expect(await redis.get('color')).to.equal('ochre');
       expect(await redis.incr('count')).to.equal(1);
-      expect(
-        await redis.pipeline().incr('count').get('count').del('count').get('count').exec(),
-      ).to.deep.equal(
-        [
-          [undefined, 2],
-          [undefined, '2'],
-          [undefined, 1],
-          [undefined, undefined],
-        ].map((pair) => pair.map((value) => value ?? null)),
-      );
+      const replies = await redis.pipeline().incr('count').get('count').del('count').get('count').exec();
+      expect(replies).to.deep.equal([2, '2', 1, null].map((reply) => [null, reply]));
       const [set, left] = (await redis.multi().set('soon', 'gone', 'PX', 60).pttl('soon').exec()) ?? [];
       expect(set[1]).to.equal('OK');
       expect(left[1]).to.be.within(1, 60);
