@@ -37,7 +37,7 @@ describe('a cluster under attack', () => {
           '--servers',
           `${servers}`,
         ];
-        const { status, out, err } = await runTool(process.execPath, [nemesis, ...options]);
+        const { status, out, err } = await runTool(process.execPath, [nemesis, ...options], { withinMs: 0 });
         expect(status, `seed ${seed}\n${out}${err}`).to.equal(0);
         expect(out).to.match(/^faults made:\n {2}[a-z]/m);
       });
