@@ -10,7 +10,7 @@ describe('a gateway that orders pipelines by connection', () => {
   let clients: readonly Redis[] = [];
 
   before(async () => {
-    const options = `--pipeline-order connection --replicas 1 --failure-timeout ${PATIENCE_MS} --request-timeout ${PATIENCE_MS}`;
+    const options = `--pipeline-order connection --replicas 1 --failure-timeout 10000 --request-timeout ${PATIENCE_MS}`;
     cluster = await ClusterProcesses.start({ slaves: 2, coordination: options.split(' ') });
     clients = [0, 1].map(() => new Redis({ host: HOST, port: cluster.ports.port }));
   });

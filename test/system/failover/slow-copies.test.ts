@@ -24,7 +24,7 @@ describe('writes that wait', () => {
 
   before(async () => {
     // Patient enough that nobody is declared dead meanwhile.
-    const coordination = ['--window', '70000', '--promise', '60000', '--request-timeout', '120000'];
+    const coordination = ['--window', '9000', '--promise', '8000', '--request-timeout', '120000'];
     cluster = await ClusterProcesses.start({
       slaves: 2,
       coordination: [...coordination, '--partitions', '16'],
