@@ -127,10 +127,11 @@ describe('reads from copies', () => {
     it(`go on with ${title} when a slave is killed`, async () => {
       const reader = await connect(cluster.ports.port);
       ends.push(() => reader.end());
+      const wrong: string[] = [];
       const isWhole = async (): Promise<boolean> => {
         const found = await Promise.allSettled(KEYS.map((key) => reader.get(key)));
         for (const [index, read] of found.entries())
-          if (read.status === 'fulfilled') expect(read.value).to.equal(KEYS[index]);
+          if (read.status === 'fulfilled' && read.value !== KEYS[index]) wrong.push(KEYS[index]);
         return found.every(({ status }) => status === 'fulfilled');
       };
       expect(await isWhole()).to.equal(true);
@@ -139,6 +140,7 @@ describe('reads from copies', () => {
       await until('every key is read without it', isWhole, { now });
       await cluster.startAll();
       await until('every key is read, though copies have moved again', isWhole, { now });
+      expect(wrong, 'keys that were read with a wrong value').to.deep.equal([]);
     });
   }
 });
