@@ -11,6 +11,7 @@ import { parseHybrid } from '../../src/redis/search/hybrid/request.ts';
 import { parseQuery } from '../../src/redis/search/query/parser.ts';
 import { parseSearch } from '../../src/redis/search/results/search.ts';
 import { SEARCH_SETTINGS_PRESET } from '../../src/redis/search/settings.ts';
+import { referenceMsOf } from '../support/largest/pace.ts';
 
 interface Target {
   /** Valid inputs, cut into the parts that are changed. */
@@ -18,8 +19,8 @@ interface Target {
   parse(parts: readonly string[]): unknown;
 }
 
-/** For the longest input, a linear parser needs a small share of so many yardsticks, and a quadratic one more. */
-const YARDSTICKS_MAX = 10;
+/** For the longest input, a linear parser needs a small share of this time on the reference machine, and a quadratic one more. */
+const PARSE_MS_MAX = 1_000;
 const LONG_REPEATS = 50_000;
 
 const ODD_PARTS = [
@@ -136,18 +137,6 @@ function inflated({ samples }: Target): fc.Arbitrary<() => string[]> {
     });
 }
 
-function processorTimeOf(work: () => unknown): number {
-  const start = process.cpuUsage();
-  work();
-  const { user, system } = process.cpuUsage(start);
-  return user + system;
-}
-
-/** Fixed work of a parser's kind, which makes the bound the same on a machine of any speed. */
-const yardstick = processorTimeOf(() =>
-  Array.from({ length: 2 * LONG_REPEATS }, (_, at) => `word ${at}`.split(' ').map((text) => ({ text }))),
-);
-
 function parseOrRefuse(target: Target, parts: readonly string[]): void {
   try {
     target.parse(parts);
@@ -158,7 +147,7 @@ function parseOrRefuse(target: Target, parts: readonly string[]): void {
 }
 
 function expectResultOrRefusal(target: Target, parts: readonly string[]): void {
-  expect(processorTimeOf(() => parseOrRefuse(target, parts)) / yardstick).to.be.below(YARDSTICKS_MAX);
+  expect(referenceMsOf(() => parseOrRefuse(target, parts))).to.be.below(PARSE_MS_MAX);
 }
 
 for (const [name, target] of Object.entries(TARGETS)) {

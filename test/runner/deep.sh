@@ -21,4 +21,6 @@ cp --archive --link node_modules .deep/tree
 
 cd .deep/tree
 git reset --quiet
+# The passes must be of the copied source, even if that is newer than the build.
+npm run --silent build
 TEST_CHECKOUT=$home exec node --import tsx test/runner/run.ts --passes "$home/.deep/passed.json" "$@"

@@ -2,7 +2,7 @@
  * The processor seconds of each test file, with the processes that it starts, and the gate's budget.
  *
  * `durations.json` counts in the seconds of a slow machine. What a run measures is converted by the median of its jobs,
- * so neither the table nor the verdict on the budget depends on this machine's speed.
+ * which takes this machine's speed out of the table, and out of the verdict on the budget.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 
@@ -10,6 +10,9 @@ import { allFiles, gateFiles, isUnit, tierOf } from './files.ts';
 
 /** Two processors of the slow machine take 17 minutes for that. `.ci/run` also installs, checks and tries mutations. */
 export const GATE_SECONDS_MAX = 2_000;
+
+/** The table must keep the budget. A measurement is less exact, and may be so many times the budget. */
+const TOLERANCE = 1.2;
 
 const TABLE = 'test/runner/durations.json';
 
@@ -34,6 +37,7 @@ export function converted(jobs: readonly Durations[]): Durations | undefined {
   const ratios = jobs
     .filter((job) => Object.keys(job).some((file) => table[file] >= 2))
     .map((job) => secondsOf(Object.keys(job)) / secondsOf(Object.keys(job), job))
+    .filter(Number.isFinite)
     .sort((a, b) => a - b);
   if (ratios.length < JOBS_MIN) return undefined;
   const median = ratios[ratios.length >> 1];
@@ -43,11 +47,12 @@ export function converted(jobs: readonly Durations[]): Durations | undefined {
 /** Undefined if the gate is within its budget. Files that were not measured count as the table says. */
 export function budgetComplaint(measured: Durations): string | undefined {
   const seconds = Math.round(secondsOf(gateFiles, measured));
-  if (seconds <= GATE_SECONDS_MAX) return undefined;
+  if (secondsOf(gateFiles) <= GATE_SECONDS_MAX && seconds <= TOLERANCE * GATE_SECONDS_MAX) return undefined;
   const growthOf = (file: string): number => Math.round(secondsOf([file], measured) - secondsOf([file]));
   const grown = gateFiles.toSorted((a, b) => growthOf(b) - growthOf(a)).slice(0, 3);
   return [
-    `the gate takes ${seconds} processor seconds of ${GATE_SECONDS_MAX}: shorten tests, or move them to test/deep`,
+    `the gate is over its budget of ${GATE_SECONDS_MAX} processor seconds: shorten tests, or move them to test/deep`,
+    `    it takes ${secondsOf(gateFiles).toFixed(0)} by the table, and ${seconds} by this run`,
     ...grown.map((file) => `    ${file} has grown by ${growthOf(file)} s`),
   ].join('\n');
 }

@@ -4,7 +4,7 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { digestOf, filesBelow, reachedFrom, reachesOf, textOf } from '../support/source-tree.ts';
 
 /** What the programs and their package are made of. */
-export const PRODUCT = ['src', 'build', 'deploy', 'package.json', 'package-lock.json'];
+export const PRODUCT = ['src', 'build', 'deploy', 'package.json', 'package-lock.json', 'tsconfig.json'];
 
 export const passesIn = (path: string): Readonly<Record<string, string>> =>
   existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {};
@@ -17,7 +17,9 @@ export function notePass(path: string, name: string, digest: string | undefined)
 
 /** A change of the product changes every digest. One of a test, its helpers or the pages that it reads changes only its own. */
 export function digestsOf(files: readonly string[]): ReadonlyMap<string, string> {
-  const choices = Object.entries(process.env).filter(([name]) => /^(TEST_(SEED|EVERY_CASE)|FC_)/.test(name));
+  const choices = Object.entries(process.env).filter(([name]) =>
+    /^(TEST_(SEED|EVERY_CASE|DIST)|FC_)/.test(name),
+  );
   const product = [process.version, ...choices.sort(), digestOf([...PRODUCT, 'test/fixtures'])].join(' ');
   const tests = new Set(filesBelow('test', '.ts'));
   const next = (file: string): readonly string[] => {
@@ -26,7 +28,7 @@ export function digestsOf(files: readonly string[]): ReadonlyMap<string, string>
   };
   const digestFor = (file: string): string => {
     const reached = [...reachedFrom([file], next)];
-    const pages = reached.some((one) => /\.md['`]/.test(textOf(one))) ? ['README.md', 'docs'] : [];
+    const pages = reached.some((one) => /\.md['`#]/.test(textOf(one))) ? ['README.md', 'docs'] : [];
     return `${product} ${digestOf([...reached, ...pages])}`;
   };
   return new Map(files.map((file) => [file, digestFor(file)]));

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { codeOf } from '../../src/common/util/thrown.ts';
 
 const TICKS_PER_SECOND = 100;
-const SAMPLE_MS = 500;
+const SAMPLE_MS = 250;
 
 /** Includes the children that have ended and were waited for: fields 14 to 17 of stat(5). */
 function ticksBelow(pid: string): number {

@@ -7,7 +7,8 @@
  *     npm test -- FILE --verbose             also prints the output of files that pass
  *     npm test -- --jobs 1                   so many processes of tests at a time
  *     npm test -- gate --record              writes the time of each file that passes to `durations.json` (Linux)
- *     npm run test:deep [-- FILE]            the set `deep`, without the files that have passed (`deep.sh`)
+ *     npm run test:deep                      the set `deep`, without the files that have passed (`deep.sh`)
+ *     npm run test:deep -- FILE              these folders and files, even if they have passed
  *
  * With PIAZZA_CI=1 a skipped test is a failure: whoever sets it has installed every foreign tool.
  */
@@ -44,7 +45,8 @@ if (!/^[1-9]\d*$/.test(values.jobs)) throw new Error(`--jobs takes a positive nu
 const { passes } = values;
 const chosen = filesFor(positionals.length > 0 ? positionals : [passes ? 'deep' : 'usual']);
 const digests = passes ? digestsOf(chosen) : undefined;
-const files = chosen.filter((file) => !passes || passesIn(passes)[file] !== digests.get(file));
+const passed = passes && positionals.length === 0 ? passesIn(passes) : {};
+const files = chosen.filter((file) => !passes || passed[file] !== digests.get(file));
 const jobs = jobsOf(files);
 const running = new Set<Job>();
 const measured: Durations[] = [];

@@ -4,6 +4,7 @@ import fc from 'fast-check';
 
 import { CompiledGlob } from '../../../src/common/glob/compiled-glob.ts';
 import { matcherOf, matchesExactly, matchesGlob } from '../../../src/common/glob/glob.ts';
+import { referenceMsOf } from '../../support/largest/pace.ts';
 
 describe('matchesGlob', () => {
   it('keeps to the patterns of Redis', () => {
@@ -59,8 +60,11 @@ describe('a match that takes many steps', () => {
     ['many parts', `${'*a'.repeat(250_000)}*b*`],
   ] as const)
     it(`is linear with ${name}`, () => {
-      expect(matchesExactly(pattern, text)).to.equal(false);
-      expect(matchesExactly(pattern, `${text}b`)).to.equal(true);
+      const ms = referenceMsOf(() => {
+        expect(matchesExactly(pattern, text)).to.equal(false);
+        expect(matchesExactly(pattern, `${text}b`)).to.equal(true);
+      });
+      expect(ms).to.be.below(30_000);
     });
 
   it('finds a part that begins inside a failed attempt', () => {
@@ -72,7 +76,8 @@ describe('a match that takes many steps', () => {
   it('reads a long pattern once for many names', () => {
     for (const pattern of [`${'*'.repeat(1_000_000)}7`, `*[${'7'.repeat(1_000_000)}]`]) {
       const names = Array.from({ length: 100_000 }, (_, number) => `${number}`);
-      expect(names.filter(matcherOf(pattern))).to.have.length(10_000);
+      const ms = referenceMsOf(() => expect(names.filter(matcherOf(pattern))).to.have.length(10_000));
+      expect(ms).to.be.below(30_000);
     }
   });
 });

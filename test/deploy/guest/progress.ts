@@ -13,12 +13,13 @@ const BASES: Readonly<Record<string, string>> = {
 export class Progress {
   readonly #path: string;
   readonly #source: string;
-  readonly #chartOptions: string;
+  readonly #checksOf: (stage: string) => string;
 
-  constructor(path: string, source: string, chartOptions: string) {
+  /** `source` is a digest of the product, and `checksOf` gives one of a stage's own code and options. */
+  constructor(path: string, source: string, checksOf: (stage: string) => string) {
     this.#path = path;
     this.#source = source;
-    this.#chartOptions = chartOptions;
+    this.#checksOf = checksOf;
   }
 
   hasPassed(stage: string): boolean {
@@ -27,7 +28,8 @@ export class Progress {
 
   /** A stage may run on the disk of an earlier source. It then counts as a pass for that one. */
   async run(stage: string, succeeds: () => Promise<boolean>): Promise<boolean> {
-    const source = stage === 'product' ? this.#source : passesIn(this.#path)[BASES[stage] ?? 'product'];
+    const base = passesIn(this.#path)[BASES[stage] ?? 'product'];
+    const source = stage === 'product' ? this.#source : base?.split(' ')[0];
     notePass(this.#path, stage, undefined);
     const hasPassed = await succeeds();
     if (hasPassed && source !== undefined) notePass(this.#path, stage, this.#digestOf(stage, source));
@@ -35,6 +37,6 @@ export class Progress {
   }
 
   #digestOf(stage: string, source: string): string {
-    return stage === 'chart' ? `${source} ${this.#chartOptions}` : source;
+    return `${source} ${this.#checksOf(stage)}`;
   }
 }

@@ -21,7 +21,7 @@ import { expect } from 'chai';
 
 import { inRoom } from '../../nemesis/room.ts';
 import { PRODUCT } from '../../runner/passes.ts';
-import { digestOf } from '../../support/source-tree.ts';
+import { digestOf, importsOf, reachedFrom } from '../../support/source-tree.ts';
 import { runOnArm64 } from './arm64.ts';
 import { type ChartOptions, runChart } from './chart.ts';
 import { cutPower, killMaster } from './compose.ts';
@@ -31,16 +31,17 @@ import { sendLargestInputs } from './largest-inputs.ts';
 import { Progress } from './progress.ts';
 import { runUnits } from './units.ts';
 
-const STAGES: Record<string, (guest: Guest, options: ChartOptions) => Promise<void>> = {
-  arm64: runOnArm64,
-  units: runUnits,
-  image: buildImage,
-  compose: killMaster,
-  'power-cut': cutPower,
-  memory: sendLargestInputs,
-  import: importImage,
-  chart: runChart,
-};
+const STAGES: Record<string, { file: string; run: (guest: Guest, options: ChartOptions) => Promise<void> }> =
+  {
+    arm64: { file: 'arm64', run: runOnArm64 },
+    units: { file: 'units', run: runUnits },
+    image: { file: 'image', run: buildImage },
+    compose: { file: 'compose', run: killMaster },
+    'power-cut': { file: 'compose', run: cutPower },
+    memory: { file: 'largest-inputs', run: sendLargestInputs },
+    import: { file: 'image', run: importImage },
+    chart: { file: 'chart', run: runChart },
+  };
 
 /** A guest takes one processor. The two lanes of a phase run side by side, and the second phase needs the image. */
 const PHASES = [
@@ -62,7 +63,11 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
 });
 const source = digestOf([...PRODUCT, 'test/deploy/guest/system.sh', 'test/deploy/guest/product.sh']);
-const progress = new Progress(join(CACHE, 'passed.json'), source, JSON.stringify([values.tls, values.set]));
+const progress = new Progress(join(CACHE, 'passed.json'), source, (stage) => {
+  if (stage === 'product') return '';
+  const code = digestOf([...reachedFrom([`test/deploy/guest/${STAGES[stage].file}.ts`], importsOf)]);
+  return stage === 'chart' ? JSON.stringify([code, values.tls, values.set]) : code;
+});
 const ALL = ['product', ...Object.keys(STAGES)];
 const chosen = positionals.length > 0 ? positionals : ALL.filter((stage) => !progress.hasPassed(stage));
 const isChosen = (name: string): boolean => chosen.includes(name);
@@ -114,7 +119,7 @@ async function runLane(stages: readonly string[]): Promise<readonly string[]> {
 
 if (values.inside !== undefined) {
   process.title = values.inside;
-  await STAGES[values.inside](new Guest({ system, product, own: join(CACHE, values.inside) }), values);
+  await STAGES[values.inside].run(new Guest({ system, product, own: join(CACHE, values.inside) }), values);
   process.exit(0);
 }
 

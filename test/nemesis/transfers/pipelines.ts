@@ -8,10 +8,10 @@ import { Row } from './rows.ts';
 
 type Command = readonly string[];
 
-/** A gateway gives each command up before that. */
 /** A healthy cluster has so long to let the last work through. What waits longer is held by something left behind. */
 export const END_MS = 30_000;
 
+/** A gateway gives each command up before that. */
 const REPLY_MS = 20_000;
 const THINK_MS = 60;
 

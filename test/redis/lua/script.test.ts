@@ -6,6 +6,7 @@ import { compile } from '../../../src/redis/lua/script.ts';
 import replies from './answers.json' with { type: 'json' };
 import { RandomScripts } from './random-scripts.ts';
 import { ended, nameless, sunk, taskOf, wireOf } from './scene.ts';
+import { referenceMsOf } from '../../support/largest/pace.ts';
 
 describe('a script', () => {
   it(`answers as a real Valkey does, to the byte, for ${Object.keys(replies).length} texts`, () => {
@@ -81,9 +82,8 @@ describe('a script', () => {
 
   // A search through all variables for each name would take a quarter of an hour.
   it('is compiled in linear time, however many variables it has', () => {
-    expect(
-      wireOf(`local b ${'local a,a,a,a,a,a,a,a '.repeat(20_000)} return #{${'b,'.repeat(200_000)}}`),
-    ).to.equal(':0\r\n');
+    const text = `local b ${'local a,a,a,a,a,a,a,a '.repeat(20_000)} return #{${'b,'.repeat(200_000)}}`;
+    expect(referenceMsOf(() => expect(wireOf(text)).to.equal(':0\r\n'))).to.be.below(30_000);
   });
 
   it('is not compiled if it is too long', () => {

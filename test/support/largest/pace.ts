@@ -42,3 +42,10 @@ export function slowness(): number {
   }
   return Math.max(...loops) / LOOP_MS;
 }
+
+/** The processor time that some work would take on the reference machine. */
+export function referenceMsOf(work: () => unknown): number {
+  const fromMs = processorMs();
+  work();
+  return (processorMs() - fromMs) / slowness();
+}

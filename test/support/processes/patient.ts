@@ -8,15 +8,17 @@ export const PATIENT = ['--failure-timeout', '3000', '--lease', '2500', '--reque
 
 const TIMING = /^--(failure-timeout|window|lease|promise|heartbeat)\b/;
 
-let isPatient = 'describe' in globalThis;
+let keepsDefaults = false;
 
 /** For a file that tests failover, or the timings themselves. Call it at the top of the file, which has its own process. */
 export function keepDefaultTimings(): void {
-  isPatient = false;
+  keepsDefaults = true;
 }
 
 /** Adds nothing to arguments that choose how failures are detected, and leaves them their `--request-timeout`. */
 export function withPatience(program: string, args: readonly string[]): readonly string[] {
+  // Mocha loads this file with its reporter, before it defines its globals.
+  const isPatient = 'describe' in globalThis && !keepsDefaults;
   const takesTimings = program === 'coordination-server' || program === 'piazza-server';
   if (!isPatient || !takesTimings || args.some((arg) => TIMING.test(arg))) return args;
   return [...args, ...(args.includes('--request-timeout') ? PATIENT.slice(0, -2) : PATIENT)];

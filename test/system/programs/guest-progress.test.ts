@@ -11,7 +11,7 @@ const STAGES = ['product', 'units', 'image', 'import', 'chart'];
 describe('a stage of npm run guest', () => {
   let dir: string;
   const progressOf = (source: string, options = ''): Progress =>
-    new Progress(join(dir, 'p'), source, options);
+    new Progress(join(dir, 'p'), source, (stage) => (stage === 'chart' ? options : ''));
   const left = (progress: Progress): string => STAGES.filter((stage) => !progress.hasPassed(stage)).join(' ');
 
   async function pass(source: string, stages: readonly string[]): Promise<void> {
@@ -24,7 +24,7 @@ describe('a stage of npm run guest', () => {
   });
   afterEach(() => rmSync(dir, { recursive: true }));
 
-  it('has passed only for the same source, and the chart only for the same options', () => {
+  it('has passed only for the same source, and for the same checks of its own', () => {
     expect(left(progressOf('a'))).to.equal('');
     expect(left(progressOf('a', '--tls'))).to.equal('chart');
     expect(left(progressOf('b'))).to.equal(STAGES.join(' '));

@@ -56,6 +56,24 @@ describe('the runner of the tests', () => {
       expect(counts.complaints.join()).to.include('descriptors 0 to 2 of process');
     });
 
+  for (const [what, first, timeout] of [
+    ['patient timings', '', '3000'],
+    ['its default timings, if the file asks for them', 'keepDefaultTimings();', undefined],
+  ])
+    it(`starts a server with ${what}`, async () => {
+      const { output } = await run(`
+        import { keepDefaultTimings } from '../../test/support/processes/patient.ts';
+        import { Program } from '../../test/support/processes/program.ts';
+        ${first}
+        it('starts one', async () => {
+          const program = new Program('piazza-server', ['--help']);
+          console.log(program.process.spawnargs.join(' '));
+          await program.kill();
+        });`);
+      expect(output).to.include('--help');
+      expect(/--failure-timeout (\d+)/.exec(output)?.[1]).to.equal(timeout);
+    });
+
   it('stops and fails a file that hangs', async () => {
     const { counts } = await run(`it('spins', () => { for (;;); });`, 500);
     expect(counts.complaints.join()).to.include('did not end in time');

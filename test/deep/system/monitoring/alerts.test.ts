@@ -1,4 +1,4 @@
-/** The alerting rules in `deploy/monitoring`, on made-up series. `long/monitoring.test.ts` tries them on a real cluster. */
+/** The alerting rules in `deploy/monitoring`, on made-up series. `prometheus.test.ts` tries them on a real cluster. */
 import { readFileSync } from 'node:fs';
 
 import { expect } from 'chai';
