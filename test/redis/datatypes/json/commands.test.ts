@@ -1,11 +1,11 @@
 /** What the JSON commands answer. `document.test.ts` compares their changes with a tree. */
 import { expect } from 'chai';
 
-import { limitMemoryTo } from '../../../../../src/common/memory/limits.ts';
-import { Failure, type Reply } from '../../../../../src/common/reply.ts';
-import { stamp } from '../../../../../src/common/time.ts';
-import { encodeReply } from '../../../../../src/redis/resp/writer.ts';
-import { argsOf, Model, textOf } from '../../../../redis/datatypes/model.ts';
+import { limitMemoryTo } from '../../../../src/common/memory/limits.ts';
+import { Failure, type Reply } from '../../../../src/common/reply.ts';
+import { stamp } from '../../../../src/common/time.ts';
+import { encodeReply } from '../../../../src/redis/resp/writer.ts';
+import { argsOf, Model, textOf } from '../model.ts';
 
 /** As `expectTalk`, but JSON text stands there without further quotes. */
 function expectJsonTalk(lines: string, model = new Model()): void {
