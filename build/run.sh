@@ -36,6 +36,7 @@ sum_of() { find "$@" -type f ! -path '*/.*' -exec cksum {} + | LC_ALL=C sort | c
 build_programs() {
   sources=$(sum_of_sources)
   if [ -f $STAMP ] && [ "$(cat $STAMP)" = "$sources $(sum_of dist)" ]; then return; fi
+  echo 'Building Piazza, since dist does not match the sources.' >&2
   # Only the declarations are needed here. `npm run check` checks the types.
   node $TSC -p tsconfig.build.json --noCheck
   cp dist/testing/io/start.d.ts dist/testing/io/start.d.cts

@@ -6,8 +6,9 @@ set -eu
 home=$PWD
 
 mkdir -p .deep
-exec 9>.deep/lock
-flock --nonblock 9 || { echo 'The deep tier of this checkout is running already.' >&2 && exit 2; }
+exec 9>>.deep/lock
+flock --nonblock 9 || { echo "The deep tier is running already. To stop it: kill $(cat .deep/lock)" >&2 && exit 2; }
+echo $$ >.deep/lock
 
 rm -rf .deep/tree
 # Some tests build earlier releases from the history.

@@ -6,6 +6,9 @@ import { digestOf, filesBelow, reachedFrom, reachesOf, textOf } from '../support
 /** What the programs and their package are made of. */
 export const PRODUCT = ['src', 'build', 'deploy', 'package.json', 'package-lock.json', 'tsconfig.json'];
 
+/** Runs of tests write these files. */
+const RECORDS = /\/(durations\.json|failed-seeds\.txt|found\.json)$/;
+
 export const passesIn = (path: string): Readonly<Record<string, string>> =>
   existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {};
 
@@ -20,7 +23,9 @@ export function digestsOf(files: readonly string[]): ReadonlyMap<string, string>
   const choices = Object.entries(process.env).filter(([name]) =>
     /^(TEST_(SEED|EVERY_CASE|DIST)|FC_)/.test(name),
   );
-  const product = [process.version, ...choices.sort(), digestOf([...PRODUCT, 'test/fixtures'])].join(' ');
+  // Nothing tells which test reads a fixture, or runs a program in another language.
+  const data = filesBelow('test', '').filter((file) => /\.(?!ts$)\w+$/.test(file) && !RECORDS.test(file));
+  const product = [process.version, ...choices.sort(), digestOf([...PRODUCT, ...data])].join(' ');
   const tests = new Set(filesBelow('test', '.ts'));
   const next = (file: string): readonly string[] => {
     const fromRoot = textOf(file).match(/(?<=')test\/[\w./-]+\.ts(?=')/g) ?? [];

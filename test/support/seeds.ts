@@ -1,17 +1,16 @@
 /**
  * Seeds that come from the source tree: each change of `src` tries something new, and nothing else draws a failure away.
  *
- * A seed that fails is added to `test/failed-seeds.json`, and is tried in every later run. TEST_SEED=7 tries only that one.
+ * A seed that fails is added to `test/failed-seeds.txt`, and is tried in every later run. TEST_SEED=7 tries only that one.
  */
 import { createHash } from 'node:crypto';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import failedSeeds from '../failed-seeds.json' with { type: 'json' };
 import { digestOf } from './source-tree.ts';
 
 /** The deep tier runs in a copy, and names the checkout in which a seed must be kept. */
-const KEPT = join(process.env['TEST_CHECKOUT'] ?? '.', 'test/failed-seeds.json');
+const KEPT = join(process.env['TEST_CHECKOUT'] ?? '.', 'test/failed-seeds.txt');
 
 let source: string | undefined;
 
@@ -21,13 +20,15 @@ export function seedFor(purpose: string): number {
   return createHash('sha256').update(`${source} ${purpose}`).digest().readUInt32BE() % 1e9;
 }
 
+const keptFor = (purpose: string): readonly number[] =>
+  [...readFileSync(KEPT, 'utf8').matchAll(/^(\d+) (.+)$/gm)]
+    .filter((line) => line[2] === purpose)
+    .map(([, seed]) => Number(seed));
+
 function keep(purpose: string, seed: number): void {
-  const kept: Record<string, readonly number[]> = JSON.parse(readFileSync(KEPT, 'utf8'));
-  kept[purpose] = [...new Set([...(kept[purpose] ?? []), seed])];
-  const rows = Object.entries(kept).map(
-    ([name, seeds]) => `  ${JSON.stringify(name)}: [${seeds.join(', ')}]`,
-  );
-  writeFileSync(KEPT, `{\n${rows.join(',\n')}\n}\n`);
+  if (keptFor(purpose).includes(seed)) return;
+  // Several processes may fail at once, and appended lines do not overwrite each other.
+  appendFileSync(KEPT, `${seed} ${purpose}\n`);
   console.log(`Seed ${seed} is now kept in ${KEPT}. Commit that with the mend.`);
 }
 
@@ -35,7 +36,7 @@ function keep(purpose: string, seed: number): void {
 export function withSeeds(purpose: string, tests: (seed: number) => void): void {
   const asked = process.env['TEST_SEED'];
   if (asked !== undefined && !/^\d{1,10}$/.test(asked)) throw new Error(`TEST_SEED is no seed: "${asked}"`);
-  const seeds = asked === undefined ? [seedFor(purpose), ...(failedSeeds[purpose] ?? [])] : [Number(asked)];
+  const seeds = asked === undefined ? [seedFor(purpose), ...keptFor(purpose)] : [Number(asked)];
   for (const seed of new Set<number>(seeds))
     describe(`with seed ${seed} for "${purpose}"`, () => {
       afterEach(function () {

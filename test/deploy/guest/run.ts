@@ -17,8 +17,6 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 
-import { expect } from 'chai';
-
 import { inRoom } from '../../nemesis/room.ts';
 import { PRODUCT } from '../../runner/passes.ts';
 import { digestOf, importsOf, reachedFrom } from '../../support/source-tree.ts';
@@ -123,7 +121,10 @@ if (values.inside !== undefined) {
   process.exit(0);
 }
 
-expect(ALL, 'the stages').to.include.members(positionals);
+if (!positionals.every((name) => ALL.includes(name))) {
+  console.error(`The stages are: ${ALL.join(', ')}`);
+  process.exit(2);
+}
 console.log(`Stages to run: ${chosen.join(', ') || 'none, since all have passed for this source'}`);
 if (!(await build())) process.exit(1);
 const failures: string[] = [];

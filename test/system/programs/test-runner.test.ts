@@ -1,11 +1,12 @@
 /** The runner of the tests, with test files that go wrong in each way. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
 
 import { execute, type Result } from '../../runner/execution.ts';
 import { PATIENCE_MS } from '../../support/processes/program.ts';
+import { seedFor } from '../../support/seeds.ts';
 
 const PASSING = `it('passes', () => {});`;
 
@@ -73,6 +74,19 @@ describe('the runner of the tests', () => {
       expect(output).to.include('--help');
       expect(/--failure-timeout (\d+)/.exec(output)?.[1]).to.equal(timeout);
     });
+
+  it('keeps a seed that has failed, and tries it from then on', async () => {
+    mkdirSync(join(dir, 'test'));
+    const kept = join(dir, 'test/failed-seeds.txt');
+    writeFileSync(kept, '7 ours\n8 theirs\n');
+    const { counts } = await run(`
+      process.env.TEST_CHECKOUT = '${dir}';
+      delete process.env.TEST_SEED;
+      const { withSeeds } = await import('../../test/support/seeds.ts');
+      withSeeds('ours', () => it('fails', () => { throw new Error('no'); }));`);
+    expect(counts.failed).to.equal(2);
+    expect(readFileSync(kept, 'utf8')).to.equal(`7 ours\n8 theirs\n${seedFor('ours')} ours\n`);
+  });
 
   it('stops and fails a file that hangs', async () => {
     const { counts } = await run(`it('spins', () => { for (;;); });`, 500);
