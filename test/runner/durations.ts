@@ -8,8 +8,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 
 import { allFiles, gateFiles, isUnit, tierOf } from './files.ts';
 
-/** Two processors of the slow machine take 17 minutes for that. `.ci/run` also installs, checks and tries mutations. */
-export const GATE_SECONDS_MAX = 2_000;
+/** Two processors of the slow machine take 18 minutes for that. `.ci/run` also installs, checks and tries mutations. */
+export const GATE_SECONDS_MAX = 2_200;
 
 /** The table must keep the budget. A measurement is less exact, and may be so many times the budget. */
 const TOLERANCE = 1.2;

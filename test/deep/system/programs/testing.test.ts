@@ -8,9 +8,9 @@ import { text } from 'node:stream/consumers';
 
 import { expect } from 'chai';
 
-import { until } from '../../support/processes/program.ts';
-import { guardGroup } from '../../support/processes/session.ts';
-import { runTool } from '../../support/processes/tools.ts';
+import { until } from '../../../support/processes/program.ts';
+import { guardGroup } from '../../../support/processes/session.ts';
+import { runTool } from '../../../support/processes/tools.ts';
 
 const IMPORT = `import { startPiazza } from ${JSON.stringify(resolve('dist/testing/io/start.js'))};`;
 

@@ -1,10 +1,10 @@
 /** Every kind of simulation, with seeds that no earlier source has tried. */
 import { expect } from 'chai';
 
-import { bundledProgram } from '../../support/processes/bundled-program.ts';
-import { toolOutput } from '../../support/processes/tools.ts';
-import { withSeeds } from '../../support/seeds.ts';
-import { SIMULATING_NODE } from '../../support/v8-options.ts';
+import { bundledProgram } from '../../../support/processes/bundled-program.ts';
+import { toolOutput } from '../../../support/processes/tools.ts';
+import { withSeeds } from '../../../support/seeds.ts';
+import { SIMULATING_NODE } from '../../../support/v8-options.ts';
 
 const simulator = await bundledProgram('test/simulation/run.ts');
 

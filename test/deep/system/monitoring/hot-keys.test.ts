@@ -1,9 +1,13 @@
 /** HOTKEYS beside Redis 8, and on each path of a command in one Redis and in a ring. */
 import { expect } from 'chai';
 
-import { RedisConnection } from '../../support/clients/redis-connection.ts';
-import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
-import { connected, describeWith, redis8, startServer } from '../../support/processes/real-redis.ts';
+import { RedisConnection } from '../../../support/clients/redis-connection.ts';
+import {
+  type PiazzaServer,
+  removeAll,
+  startPiazzaServers,
+} from '../../../support/processes/piazza-servers.ts';
+import { connected, describeWith, redis8, startServer } from '../../../support/processes/real-redis.ts';
 
 const open = async ({ port, host }: { port: number; host?: string }): Promise<RedisConnection> =>
   new RedisConnection(await connected(port, host));

@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { Cluster, Redis } from 'ioredis';
 
-import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
-import { RawClient } from '../../support/fakes/echo-server.ts';
-import { PATIENCE_MS, Program, until } from '../../support/processes/program.ts';
+import { ClusterProcesses, HOST } from '../../../support/processes/cluster-processes.ts';
+import { RawClient } from '../../../support/fakes/echo-server.ts';
+import { PATIENCE_MS, Program, until } from '../../../support/processes/program.ts';
 
 const NEEDED = /NOAUTH/;
 

@@ -2,10 +2,10 @@
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
-import { startPiazzaServers } from '../../support/processes/piazza-servers.ts';
-import { until } from '../../support/processes/program.ts';
-import { describeWith, startServer, valkey9 } from '../../support/processes/real-redis.ts';
+import { ClusterProcesses, HOST } from '../../../support/processes/cluster-processes.ts';
+import { startPiazzaServers } from '../../../support/processes/piazza-servers.ts';
+import { until } from '../../../support/processes/program.ts';
+import { describeWith, startServer, valkey9 } from '../../../support/processes/real-redis.ts';
 
 interface Started {
   readonly host: string;
