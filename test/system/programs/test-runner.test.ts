@@ -82,7 +82,7 @@ describe('the runner of the tests', () => {
     const { counts } = await run(`
       process.env.TEST_CHECKOUT = '${dir}';
       delete process.env.TEST_SEED;
-      const { withSeeds } = await import('../../test/support/seeds.ts');
+      const { withSeeds } = await import("../../test/support/seeds.ts");
       withSeeds('ours', () => it('fails', () => { throw new Error('no'); }));`);
     expect(counts.failed).to.equal(2);
     expect(readFileSync(kept, 'utf8')).to.equal(`7 ours\n8 theirs\n${seedFor('ours')} ours\n`);
