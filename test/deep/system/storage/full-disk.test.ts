@@ -90,7 +90,16 @@ describe('on a disk that others have filled', function () {
     };
     clients.start();
     thin.fill();
-    await until('all stores wait', () => said('is full: writes wait') === 3, { now: story });
+    // The load's clients soon hang at the first full store, and the others notice nothing until they need a new block.
+    const writers: Redis[] = [];
+    const allWait = (): boolean => {
+      const writer = new Redis(running.ports.port, HOST);
+      void writer.set(`extra-${writers.push(writer)}`, Buffer.alloc(16_384)).catch(() => undefined);
+      return said('is full: writes wait') === 3;
+    };
+    await until('all stores wait', allWait, { now: story, pollMs: 250 }).finally(() => {
+      for (const writer of writers) writer.disconnect();
+    });
     thin.free();
     await until('all go on', () => said('has space again') === 3, { now: story });
     await running.reach('whole', isWhole(3));
