@@ -13,10 +13,16 @@
  * A fixture's `replies.json` has commands that read all content, change it and read it again, with the replies of a
  * server of 0.5.0 that was never stopped.
  *
- * Version 0.6.0 has restored that backup, was stopped and started, has restored the keys `logged:…` again, and was killed:
+ * Version 0.6.0 (commit af172461) has restored that backup, was stopped and started, has restored the keys `logged:…`
+ * again, and was killed. `test/deep/system/upgrades/released-machines.test.ts` opens the last three, and the backup.
  *
  *     format-21-0.6.0-server           one Redis on one machine
  *     format-21-0.6.0-ring             the ring of `npm start`; `archive-2-0.6.0` is its archive
+ *     format-21-0.6.0-machines         one Redis on three machines
+ *     format-21-0.6.0-ring-server      a ring on one machine; `backup-0.6.0` is its backup
+ *     format-21-0.6.0-ring-machines    a ring on three machines
+ *
+ * `format-21-0.6.0-seals` is the ring of `npm start`, which has restored the backup, and was killed amid transactions.
  *
  * Two clusters were created by version 0.4.0 (commit 8b58d00c), which wrote the keys `stored:…`. Version 0.5.0 then
  * wrote `logged:…`, and was killed before the upgrade was finished. Their `replies.json` reads all content, and then
@@ -25,69 +31,25 @@
  *     format-16-0.5.0-machines         one Redis on three machines
  *     format-16-0.5.0-ring-machines    a ring on three machines
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
-import { Redis } from 'ioredis';
 
 import { archiveOutput } from '../../support/archive/programs.ts';
-import { runClient } from '../../support/moving/trial.ts';
 import { noMachinesReason } from '../../support/processes/machines.ts';
-import { Program, type ProgramName, STATUS_POLL_MS, until } from '../../support/processes/program.ts';
+import { until } from '../../support/processes/program.ts';
 import { toolOutput } from '../../support/processes/tools.ts';
 import { machinesOfRing, startRing } from './released-machines.ts';
+import { releasedOpeners, RING } from './released-openers.ts';
 import { expectReplies } from './released-replies.ts';
 import { releasedScene } from './released-scene.ts';
 
-const RING = ['--partitions', '256'];
+const numbers = (length: number): string[] => Array.from({ length }, (_, index) => String(index));
 
 describe('what released versions have stored', () => {
-  const { dir, programs, clients } = releasedScene();
-
-  const unpack = (name: string): Promise<string> =>
-    toolOutput('tar', ['-xzf', `test/fixtures/${name}.tar.gz`, '-C', dir]);
-
-  const expectWhole = (redis: Redis): Promise<void> => expectReplies(redis, join(dir, 'replies.json'));
-
-  /** Resolves with its port. */
-  async function start(name: ProgramName, args: readonly string[]): Promise<number> {
-    const program = new Program(name, args);
-    programs.push(program);
-    return Number(/^ready port=(\d+) /.exec(await program.line('ready '))?.[1]);
-  }
-
-  async function whenHealthy(port: number, host = '127.0.0.1'): Promise<Redis> {
-    const redis = new Redis({ host, port, protocol: 2, maxRetriesPerRequest: null });
-    clients.push(redis);
-    await until(
-      'healthy',
-      async () => JSON.parse(String(await redis.call('PIAZZA', 'STATUS'))).state === 'healthy',
-      { pollMs: STATUS_POLL_MS, now: () => programs.map(({ tail }) => tail).join('\n') },
-    );
-    return redis;
-  }
-
-  const openServer = async (args: readonly string[]): Promise<Redis> =>
-    whenHealthy(await start('piazza-server', ['--dir', dir, '--port', '0', ...args]));
-
-  /** The machines know each other by their loopback addresses, which no other test uses. */
-  async function openMachines(args: readonly string[]): Promise<Redis> {
-    const hosts = readdirSync(dir).filter((name) => name.startsWith('127.'));
-    const common = ['--port', '1379', '--servers', hosts.join(','), ...args];
-    const [port = 0] = await Promise.all(
-      hosts.map((host) => start('piazza-server', ['--bind', host, '--dir', join(dir, host), ...common])),
-    );
-    return whenHealthy(port, hosts[0]);
-  }
-
-  async function restoredInto(args: readonly string[]): Promise<Redis> {
-    const redis = await openServer(args);
-    const backup = join(dir, 'backup.rdb');
-    const { status, out, err } = await runClient(redis.options.port ?? 0, 'restore', '--users', backup);
-    expect(status, out + err).to.equal(0);
-    return redis;
-  }
+  const { dir, unpack, expectWhole, openServer, openMachines, openLocalRing, restoredInto } =
+    releasedOpeners();
 
   for (const [name, open, args] of [
     ['server', openServer, []],
@@ -117,8 +79,7 @@ describe('what released versions have stored', () => {
   // The transactions are transfers, and LMOVEs on a copy. `locks.json` lists their locks.
   it('has all of each decided transaction and nothing of the others, in a ring that held locks', async () => {
     await unpack('format-19-0.5.0-locks');
-    const args = ['--with-slaves', '3', '--dir', join(dir, 'coordination'), '--port', '0'];
-    const redis = await whenHealthy(await start('coordination-server', args));
+    const redis = await openLocalRing();
     const locks: readonly { key: string }[] = JSON.parse(readFileSync(join(dir, 'locks.json'), 'utf8'));
     const keys = locks.map(({ key }) => key);
     await redis.select(4);
@@ -145,8 +106,26 @@ describe('what released versions have stored', () => {
 
   it('is whole: the ring of npm start of 0.6.0', async () => {
     await unpack('format-21-0.6.0-ring');
-    const args = ['--with-slaves', '3', '--dir', join(dir, 'coordination'), '--port', '0'];
-    await expectWhole(await whenHealthy(await start('coordination-server', args)));
+    await expectWhole(await openLocalRing());
+  });
+
+  // Two transactions took turns, and eight of each were acknowledged. Both increment 12 counters, and the first also
+  // renames a list on pages and moves an element. The eighth of the first is decided, and five partitions still have its
+  // seal, two of them only at one replica. The ninth of the second has three seals, and no decision.
+  it('has all of a decided round and nothing of an undecided one, in a ring of 0.6.0 that held seals', async () => {
+    await unpack('format-21-0.6.0-seals');
+    const redis = await openLocalRing();
+    await redis.select(4);
+    const counters = [0, 1].flatMap((group) => numbers(12).map((index) => `${group}:count:${index}`));
+    expect(await redis.mget(counters)).to.deep.equal(counters.map(() => '8'));
+    expect(await redis.lrange('0:long:0', 0, -1)).to.deep.equal(
+      numbers(1_000).map((index) => `job ${index}`),
+    );
+    expect(await redis.lrange('0:target', 0, -1)).to.deep.equal(numbers(8));
+    expect(await redis.lrange('0:source', 0, -1)).to.deep.equal(numbers(20).slice(8));
+    expect(await redis.del(...counters, '0:long:0', '0:long:1', '0:source', '0:target')).to.equal(27);
+    await redis.select(0);
+    await expectWhole(redis);
   });
 
   it('is whole after a restore from the archive of 0.6.0', async () => {
