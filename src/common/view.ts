@@ -12,6 +12,7 @@
  *   3. No configuration has a higher epoch than the view.
  */
 import type { Epoch, Partition, SlaveId } from './ids.ts';
+import { traits } from './replication.ts';
 import type { SlotRules } from './slot-rules.ts';
 import type {
   ClusterSettings,
@@ -76,6 +77,19 @@ export const historyOf = ({ since }: Configuration): Pick<Configuration, 'since'
  */
 export const isSymmetric = ({ membersMin }: Pick<ClusterSettings, 'membersMin'>): boolean =>
   membersMin !== undefined;
+
+/**
+ * Whether a slave's `port` belongs to a gateway that shows a ring to its clients. `isBesideCoordination`: the slave is
+ * part of a `piazza-server`, whose gateway is one Redis if there is one partition.
+ */
+export const hasRingGateway = (
+  { partitions, replication }: ClusterSettings,
+  isBesideCoordination: boolean,
+): boolean => (isBesideCoordination ? partitions > 1 : traits[replication].isServedAnywhere);
+
+/** The port of the slave that cluster clients are told, in the topology and in redirects. */
+export const masterPortOf = ({ announcedPort, nodePort, port }: SlaveRecord): number =>
+  announcedPort ?? nodePort ?? port;
 
 /** How many members a partition needs to keep operating (protocol F9). */
 export const membersMinOf = ({ membersMin = 1, machinesMin = 1 }: ClusterSettings): number =>

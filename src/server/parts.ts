@@ -1,18 +1,21 @@
 /**
  * Derives the settings of a `piazza-server`'s two parts, its slave and its coordination server. The ports are:
  *
- *     port          clients                      port + 10001   other slaves
- *     port + 80     HTTP                         port + 10002   reads from this machine's replica
+ *     port          clients                      port + 10002   reads from this machine's replica
+ *     port + 80     HTTP                         port + 10500   cluster clients of a ring
  *     port + 10000  the coordination server      port + 20000   Sentinel
+ *     port + 10001  other slaves
  *
  * Without `--servers`, no other machine needs the two server-to-server ports. The operating system then chooses them,
- * so that two servers can run on adjacent ports, as with Redis.
+ * so that two servers can run on adjacent ports, as with Redis. Such a machine is its whole cluster, so cluster clients
+ * stay at its `port`.
  */
 import { type Address, dialHost, isLoopback, PORT_MAX } from '../common/address.ts';
 import { MACHINES_SAFE, replicasFor, wantsTwoMachines } from '../common/config/redundancy-settings.ts';
 import { coordinationFindings, type Findings, slaveFindings } from '../common/config/relations.ts';
 import { resolve } from '../common/config/resolve.ts';
 import type { Configs, CoordinationConfig, ServerConfig, SlaveConfig } from '../common/config/schema.ts';
+import { NODE_PORT_DISTANCE } from '../common/config/slave-settings.ts';
 import { invariant } from '../common/invariant.ts';
 import type { Additions } from './config/setup.ts';
 
@@ -72,6 +75,7 @@ export function partsOf(config: ServerConfig & Additions, { id, home, entry, sec
       advertise,
       peerPort: between(DISTANCES.peers),
       readPort: above(DISTANCES.reads),
+      nodePort: entry && above(NODE_PORT_DISTANCE),
       dir: `${home}/slave`,
     },
   };

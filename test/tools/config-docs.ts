@@ -48,7 +48,7 @@ followed, or stops the start:
 | directives | followed | refused |
 | --- | --- | --- |
 | \`search-…\`, and the same options after \`loadmodule\` | \`default-dialect\`, \`min-prefix\`, \`max-prefix-expansions\`, \`max-search-results\`, \`max-aggregate-results\`, \`timeout\`, \`cursor-max-idle\`, \`default-scorer\` | extensions; another value than Piazza's for \`on-timeout\`, \`on-oom\`, \`min-stem-len\`, \`multi-text-slop\`, \`index-cursor-limit\` and the like |
-| \`cluster-announce-…\` | an address of the machine, as \`--advertise\` | another host without \`--advertise\` or \`--servers\`; another port |
+| \`cluster-announce-…\` | an address of the machine, as \`--advertise\`; [any port](clients.md#behind-nat) | another host without \`--advertise\` or \`--servers\` |
 | others | \`stream-idmp-…\`, for streams that are created afterwards | \`replicaof\`, other modules, \`json-auto-create-deep-paths yes\`, \`lua-enable-…-api yes\`, a \`locale-collate\` other than \`C\`, a restriction that cannot be kept |
 
 Unlike in Redis:

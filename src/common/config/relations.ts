@@ -240,10 +240,11 @@ function findings<Config>(
 /** The name of a listener and its port. */
 type PortOption = readonly [string, number];
 
-const portsOfSlave = ({ port, peerPort, readPort }: SlaveConfig): readonly PortOption[] => [
+const portsOfSlave = ({ port, peerPort, readPort, nodePort = 0 }: SlaveConfig): readonly PortOption[] => [
   ['--port', port],
   ['--peer-port', peerPort],
   ['--read-port', readPort],
+  ['--node-port', nodePort],
 ];
 
 /** The ports of this server, and of the slaves that it starts. */

@@ -18,12 +18,20 @@ export type ServerConfig = ConfigOf<typeof serverSettings>;
 interface Derived {
   /** The minimum number of members of a partition in symmetric mode (protocol F9). */
   readonly membersMin?: number | undefined;
-  /** The option that error messages name for the peer and read ports, if these have no options of their own. */
+  /** The option that error messages name for the peer, read and node ports, if these have no options of their own. */
   readonly portsOption?: string;
 }
 
+interface NodePorts {
+  /** Undefined in a `piazza-server` without `--servers`, whose gateway answers for no other slave. */
+  readonly nodePort: number | undefined;
+  /** The port at which cluster clients reach the slave through NAT. */
+  readonly announcedPort?: number | undefined;
+}
+
 export type CoordinationConfig = ConfigOf<typeof coordinationSettings> & Derived;
-export type SlaveConfig = ConfigOf<typeof slaveSettings> &
+export type SlaveConfig = Omit<ConfigOf<typeof slaveSettings>, 'nodePort'> &
+  NodePorts &
   Pick<Derived, 'portsOption'> &
   Partial<Pick<ServerConfig, 'gatewayMode'>>;
 

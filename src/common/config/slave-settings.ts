@@ -16,6 +16,9 @@ import { zoneSetting } from './zone-setting.ts';
 /** How long a stopping slave may take to transfer ownership, unless `--drain-timeout` is given. */
 const STEP_DOWN_MS = 5_000;
 
+/** No multiple of 1000, so that the node port is not the peer port of a server whose ports are 1000 higher. */
+export const NODE_PORT_DISTANCE = 10_500;
+
 export const stopMsOf = ({
   drainTimeoutMs = STEP_DOWN_MS,
 }: {
@@ -80,6 +83,16 @@ export const slaveSettings = {
     max: PORT_MAX,
     what: 'TCP port for clients that read from replicas',
     why: 'Client libraries treat each address as either a master or a replica, so this port is listed as the replica.',
+  },
+  nodePort: {
+    kind: 'integer',
+    option: 'node-port',
+    group: 'Network',
+    preset: { derive: 'sum', of: 'port', plus: NODE_PORT_DISTANCE },
+    min: 0,
+    max: PORT_MAX,
+    what: 'TCP port for cluster clients in a ring with two-phase or raft',
+    why: 'There `--port` is a gateway, and cluster clients need an address that answers for this slave alone.',
   },
   sentinelName: sentinelSettings.sentinelName,
   ...secretSettings,

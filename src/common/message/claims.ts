@@ -16,7 +16,9 @@ export type Claim = readonly (string | number | boolean)[];
 
 export const registrationClaim = (registration: Registration): Claim => {
   const { clusterId = '', slave, store, boot, host, port, peerPort, readPort } = registration;
-  return ['register', clusterId, slave, store, boot.count, boot.nonce, host, port, peerPort, readPort];
+  const { nodePort = 0, announcedPort = 0, isBesideCoordination = false } = registration;
+  const ports = [port, peerPort, readPort, nodePort, announcedPort, isBesideCoordination];
+  return ['register', clusterId, slave, store, boot.count, boot.nonce, host, ...ports];
 };
 
 export const helloClaim = (hello: Omit<Hello, 'proof'>, to: Member): Claim => {

@@ -200,6 +200,12 @@ const registration = {
   peerPort: port,
   /** The port for reads from replicas. */
   readPort: port,
+  /** The port that the slave opens for cluster clients if the cluster's settings give it a ring's gateway. */
+  nodePort: optional(port),
+  /** The port at which cluster clients reach the slave through NAT. */
+  announcedPort: optional(port),
+  /** Whether the slave is part of a `piazza-server`. */
+  isBesideCoordination: optional(flag),
   pid: count,
   /** The version of Piazza, for people. */
   version: phrase,

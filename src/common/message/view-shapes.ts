@@ -62,8 +62,12 @@ const slaveRecord = record({
   port,
   /** The port for other slaves. */
   peerPort: port,
-  /** The port for reads from replicas. Records in old metadata logs lack it, and `port` is then used. */
+  /** The port for reads from replicas. Records in old metadata logs lack it. */
   readPort: optional(port),
+  /** The port at which the slave answers for itself alone, if `port` is a gateway's. Read it with `masterPortOf`. */
+  nodePort: optional(port),
+  /** The port at which cluster clients reach the slave through NAT. Read it with `masterPortOf`. */
+  announcedPort: optional(port),
   pid: count,
   /** The slave's failure zone: slaves in the same zone may fail together. Undefined if no zone is set. */
   zone,

@@ -49,7 +49,6 @@ export interface ServerParts {
   readonly accounts: Accounts;
   readonly dataset: DatasetState;
   readonly scripts: Interpreter;
-  readonly peerPort: number;
   readonly leader: Leader;
 }
 
@@ -167,7 +166,7 @@ export class OwnGateway {
   }
 
   async #bind(port: number, { store: id, start }: OwnDirectory): Promise<void> {
-    const { config, secret, encryption, accounts, dataset, scripts, peerPort } = this.#options;
+    const { config, secret, encryption, accounts, dataset, scripts } = this.#options;
     const { configuration, sentinel, callbacks } = this.#options;
     const { host, readFrom, pipelineOrder, allowFlush, sockets } = config;
     const log = this.#options.log.child('gateway');
@@ -175,7 +174,6 @@ export class OwnGateway {
     const bind = (at: number): Promise<Gateway> =>
       serveGateway({
         host,
-        peerPort,
         readFrom,
         pipelineOrder,
         sockets,

@@ -21,7 +21,14 @@
 import { isLostEpoch, LOST_QUORUM } from '../../common/metadata-log/forced-quorum.ts';
 import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
 import type { FromSlave, Registration } from '../../common/message/control.ts';
-import { forcedAtOf, isFounded, type SlaveRecord, wireOf, isSymmetric } from '../../common/view.ts';
+import {
+  forcedAtOf,
+  hasRingGateway,
+  isFounded,
+  type SlaveRecord,
+  wireOf,
+  isSymmetric,
+} from '../../common/view.ts';
 import { MEMBERS_MAX } from '../../common/wire/configuration-check.ts';
 import { onGrown, orderGrow } from '../reconfiguration/director.ts';
 import { askFence } from '../reconfiguration/fencing.ts';
@@ -346,6 +353,7 @@ function recordOf(state: State, message: HeardRegistration): SlaveRecord {
     port,
     peerPort,
     readPort,
+    ...nodePortsIn(state, message),
     pid,
     zone,
     ...machineNameOf(state, message),
@@ -353,6 +361,19 @@ function recordOf(state: State, message: HeardRegistration): SlaveRecord {
     ...(traitsOf(state).isServedAnywhere && { arrival: isReconnection ? known.arrival : nextArrival(state) }),
     stage: stage === 'gone' ? 'joining' : stage,
     ...sicknessIn(known, message),
+  };
+}
+
+/** A slave without a ring's gateway answers for itself at its `port`, and has not opened its node port. */
+function nodePortsIn(
+  { view }: State,
+  message: Registration,
+): Pick<SlaveRecord, 'nodePort' | 'announcedPort'> {
+  const { nodePort, announcedPort, isBesideCoordination = false } = message;
+  if (!hasRingGateway(view.settings, isBesideCoordination)) return {};
+  return {
+    ...(nodePort !== undefined && { nodePort }),
+    ...(announcedPort !== undefined && { announcedPort }),
   };
 }
 

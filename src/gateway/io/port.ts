@@ -90,8 +90,8 @@ export interface GatewayOptions {
   readonly host: string;
   /** The client port. If 0, the operating system picks one. */
   readonly port: number;
-  /** The peer port that CLUSTER NODES shows. */
-  readonly peerPort: number;
+  /** Whether the topology names this gateway's port, which it does in a ring that has no other machine. */
+  readonly isNode?: boolean;
   readonly settings: ClusterSettings;
   /**
    * Which slaves answer reads: the owner, or any member. This is ignored, and any member answers, if the replication

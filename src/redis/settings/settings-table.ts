@@ -210,14 +210,14 @@ export const elsewhere: ReadonlyMap<string, string> = new Map([
 ]);
 
 const ADVERTISE = 'start the server with --advertise instead';
-const LISTEN = 'Piazza announces the port at which it listens, so start the server with that port';
+const ANNOUNCE = 'start the server with --cluster-announce-port instead';
 
 /** What to do instead of changing a setting that Redis lets clients change, and that is fixed here. */
 export const insteadOfChange: ReadonlyMap<string, string> = new Map([
   ['cluster-announce-ip', ADVERTISE],
   ['cluster-announce-hostname', ADVERTISE],
-  ['cluster-announce-port', LISTEN],
-  ['cluster-announce-tls-port', LISTEN],
+  ['cluster-announce-port', ANNOUNCE],
+  ['cluster-announce-tls-port', ANNOUNCE],
 ]);
 
 /** The aliases of settings, as in Redis. */

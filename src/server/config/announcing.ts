@@ -1,6 +1,7 @@
 /** The `cluster-announce-…` directives, which say where cluster clients reach a node. They need `cluster-enabled yes`. */
 import { isLoopback } from '../../common/address.ts';
 import type { ServerConfig } from '../../common/config/schema.ts';
+import { NODE_PORT_DISTANCE } from '../../common/config/slave-settings.ts';
 import type { Complaint } from './directives.ts';
 import type { RedisSettings } from './redis-settings.ts';
 
@@ -24,38 +25,49 @@ function hostNameIn(redis: RedisSettings): HostName | undefined {
  */
 export function announcedOf(
   redis: RedisSettings,
-  { servers, advertise, port }: ServerConfig,
+  { servers, advertise }: ServerConfig,
   isOwnAddress: (host: string) => boolean = isLoopback,
 ): { readonly advertise?: string; readonly complaints: readonly Complaint[] } {
   const name = hostNameIn(redis);
-  const complaints = portComplaints(redis, port);
-  if (name === undefined || servers.length > 0 || advertise !== undefined) return { complaints };
+  if (name === undefined || servers.length > 0 || advertise !== undefined) return { complaints: [] };
   const host = redis[name];
-  if (isOwnAddress(host)) return { advertise: host, complaints };
+  if (isOwnAddress(host)) return { advertise: host, complaints: [] };
   const remedy = `add advertise ${host} if the server can reach all its own ports there, or remove the line`;
-  return { complaints: [...complaints, `${name}: ${host} is no address of this machine: ${remedy}`] };
+  return { complaints: [`${name}: ${host} is no address of this machine: ${remedy}`] };
 }
 
-/** Piazza announces the ports at which it listens. */
-function portComplaints(redis: RedisSettings, port: number): readonly Complaint[] {
-  if (redis['cluster-enabled'] !== 'yes') return [];
-  const names = [
-    'cluster-announce-port',
-    'cluster-announce-tls-port',
-    'cluster-announce-client-port',
-    'cluster-announce-client-tls-port',
-  ] as const;
-  return names
-    .filter((name) => !['0', `${port}`, redis['tls-port']].includes(redis[name]))
-    .map(
-      (name) =>
-        `${name}: not supported: Piazza announces the port at which it listens, so listen at ${redis[name]}`,
-    );
+const PLAIN_PORTS = ['cluster-announce-client-port', 'cluster-announce-port'] as const;
+const TLS_PORTS = ['cluster-announce-client-tls-port', 'cluster-announce-tls-port'] as const;
+
+/**
+ * The port that cluster clients are to be told in place of the machine's own. The topology has one port for each node,
+ * so that of TLS comes first only if plain TCP is off. A line that names the port at which the server listens stands
+ * for no NAT.
+ */
+export function announcedPortOf(redis: RedisSettings, { port }: ServerConfig): number | undefined {
+  if (redis['cluster-enabled'] !== 'yes') return undefined;
+  const isTlsOnly = port === 0 && redis['tls-port'] !== '0';
+  const names = isTlsOnly ? [...TLS_PORTS, ...PLAIN_PORTS] : [...PLAIN_PORTS, ...TLS_PORTS];
+  const announced = names.map((name) => Number(redis[name])).find((given) => given !== 0);
+  return announced === port || announced === Number(redis['tls-port']) ? undefined : announced;
 }
 
-export function announcingWarnings(redis: RedisSettings, { advertise }: ServerConfig): readonly string[] {
+export function announcingWarnings(
+  redis: RedisSettings,
+  { advertise, servers, port, announcedPort }: ServerConfig & { readonly announcedPort: number | undefined },
+): readonly string[] {
   const name = hostNameIn(redis);
-  return name === undefined || redis[name] === advertise
-    ? []
-    : [`cluster clients are told this machine's name in --servers or --advertise, which overrules ${name}`];
+  const nodePort = port + NODE_PORT_DISTANCE;
+  return [
+    ...(name === undefined || redis[name] === advertise
+      ? []
+      : [
+          `cluster clients are told this machine's name in --servers or --advertise, which overrules ${name}`,
+        ]),
+    ...(announcedPort === undefined || servers.length === 0
+      ? []
+      : [
+          `cluster clients are told port ${announcedPort}: forward it to ${nodePort}, since ${port} answers for all machines`,
+        ]),
+  ];
 }

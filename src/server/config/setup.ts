@@ -11,7 +11,7 @@ import type { TlsRules } from '../../common/config/tls-settings.ts';
 import type { DeclaredUsers } from '../../common/message/servers.ts';
 import type { Renames } from '../../redis/commands/command-names.ts';
 import type { Hash, RuleOptions } from '../../redis/acl/rules.ts';
-import { announcedOf, announcingWarnings } from './announcing.ts';
+import { announcedOf, announcedPortOf, announcingWarnings } from './announcing.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
 import { withEquivalents } from './equivalents.ts';
 import { pathNames, type RedisName, redisPresets, type RedisSettings } from './redis-settings.ts';
@@ -31,6 +31,8 @@ export interface Additions {
   readonly logFile: string | undefined;
   /** What shows that this server takes the place of a Redis 8, if anything does. */
   readonly redis8Origin?: string | undefined;
+  /** The port at which cluster clients reach this machine through NAT. */
+  readonly announcedPort?: number | undefined;
 }
 
 export interface Setup {
@@ -102,6 +104,7 @@ export function setupOf(
     hasRequirepass: redis.requirepass !== '',
     logFile: redis.logfile || undefined,
     redis8Origin: redis8OriginOf(directives),
+    announcedPort: announcedPortOf(redis, given.config),
   };
   const warnings = [
     ...given.warnings,

@@ -51,6 +51,7 @@ export function clientServerOf(
     boots: taken.identity.boots,
     gateways: coordination === undefined ? config.coordination.length : 0,
     presentsOneRedis: config.gatewayMode === 'standalone',
+    hasNodePort: config.nodePort !== undefined,
     version,
     configuration,
     allowFlush: config.allowFlush === 'yes',

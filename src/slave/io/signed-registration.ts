@@ -5,12 +5,13 @@ import type { Registration } from '../../common/message/control.ts';
 import { registrationOf } from '../control/registration.ts';
 import type { State } from '../state.ts';
 import type { MetadataLogReplica } from './metadata-log-replica.ts';
+import type { NodePort } from './node-port.ts';
 import type { SlaveOptions } from './running-slave.ts';
 import type { Taken } from './store-identity.ts';
 
 interface Registrant {
   readonly taken: Taken;
-  readonly ports: Pick<Registration, 'port' | 'peerPort' | 'readPort'>;
+  readonly ports: Pick<Registration, 'port' | 'peerPort' | 'readPort'> & NodePort['registered'];
   readonly metadataLog: MetadataLogReplica | undefined;
   readonly prove: Prove;
 }

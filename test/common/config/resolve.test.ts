@@ -123,6 +123,7 @@ describe('a derived default', () => {
     expect(slave({ commandLine: { id: 's7', port: '7001' } })).to.include({
       peerPort: 17_001,
       readPort: 8001,
+      nodePort: 17_501,
     });
   });
 
@@ -130,7 +131,7 @@ describe('a derived default', () => {
     expect(coordination({ commandLine: { port: '0' } })).to.include({ peerPort: 0, httpPort: 0 });
     expect(coordination({ commandLine: { port: '55535' } }).peerPort).to.equal(65_535);
     expect(coordination({ commandLine: { port: '55536' } }).peerPort).to.equal(0);
-    expect(slave({ commandLine: { id: 's1' } })).to.include({ peerPort: 0, readPort: 0 });
+    expect(slave({ commandLine: { id: 's1' } })).to.include({ peerPort: 0, readPort: 0, nodePort: 0 });
   });
 
   it('gives way to what was given', () => {

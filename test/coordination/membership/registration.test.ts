@@ -67,6 +67,17 @@ describe('a slave that registers', () => {
     ]);
   });
 
+  it('has its node port committed and announced only if it has the gateway of a ring', () => {
+    const bench = new CoordinatorBench({ settings: { ...SETTINGS, partitions: 4 } });
+    const ports = { nodePort: 16_879, announcedPort: 30_001 };
+    bench.register('b', { ...ports, isBesideCoordination: true });
+    bench.register('c', ports);
+    bench.persist();
+    const [b, c] = bench.restart().state.view.slaves.values();
+    expect(b).to.include(ports);
+    expect(c).to.not.have.any.keys('nodePort', 'announcedPort');
+  });
+
   it('tells its zone, which is committed, announced, shown and kept in mind', () => {
     const bench = known();
     bench.register('b', { zone: 'rack-1' });

@@ -73,7 +73,7 @@ describe('commands at the gateway', () => {
         for (const { request } of input.commands) gateway.answer({ request, raw: undefined, reply: failure });
       },
       admin: (connection) => connection.reply(OK),
-      address: () => ({ host: 'gateway', port: 1, peerPort: 2 }),
+      address: () => ({ host: 'gateway', port: 1 }),
       clusterReply: undefined,
       changeUsers: (_, request, then) => void changes.push([request, then]),
       uncertain: (what) => void doubts.push(what),

@@ -45,7 +45,7 @@ describe('the way of commands', () => {
     },
     feed: (input) => void (input.kind === 'commands' && forwarded.push(...input.commands)),
     admin: (connection) => connection.reply(OK),
-    address: () => ({ host: 'gateway', port: 1, peerPort: 2 }),
+    address: () => ({ host: 'gateway', port: 1 }),
     clusterReply: undefined,
   };
 

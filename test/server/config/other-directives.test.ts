@@ -25,7 +25,7 @@ describe('piazza-server, with a file of Redis,', () => {
       [`${tls}\ntls-auth-clients no\ntls-only yes`, '', 'add port 0', 'port 0'],
       ['tls-auth-clients yes\ntls-ca-cert-file a', '', 'add tls-port', tls],
       ['servers a b c\ntls-replication yes', '', 'the same --secret-file', 'secret-file s'],
-      [`${ring}\ncluster-announce-port 7000`, '', 'listen at 7000', 'port 7000'],
+      [ring, 'cluster-announce-port 7000', 'forward it to 16879', 'cluster-announce-port 6379'],
       ['cluster-enabled yes', '', 'the same --servers', 'servers a b c'],
       ['min-replicas-to-write 3', '', '--servers names 4 machines', 'servers a b c d'],
     ]) {

@@ -117,7 +117,19 @@ describe('the setup of piazza-server', () => {
         /^cluster-announce-hostname: .*add advertise a/,
       );
       expect(setup(`${cluster}advertise b`).warnings.join()).to.include('overrules cluster-announce-ip');
-      expect(complaints(`${cluster}port 7000`)).to.match(/^cluster-announce-port: not supported/);
+    });
+
+    it('announces a port that differs from the one at which it listens', () => {
+      const announced = (lines: string): unknown =>
+        setup(`cluster-enabled yes\n${lines}`).config.announcedPort;
+      const tls = 'tls-port 6380\ntls-cert-file c\ntls-key-file k\ntls-auth-clients no\n';
+      const both = 'cluster-announce-port 30001\ncluster-announce-tls-port 30002';
+      expect(announced('cluster-announce-port 30001')).to.equal(30_001);
+      expect(announced('cluster-announce-port 30001\ncluster-announce-client-port 30003')).to.equal(30_003);
+      expect(announced(`${tls}${both}`)).to.equal(30_001);
+      expect(announced(`${tls}port 0\n${both}`)).to.equal(30_002);
+      expect(announced('cluster-announce-port 6379')).to.equal(undefined);
+      expect(setup('cluster-announce-port 30001').config.announcedPort).to.equal(undefined);
     });
 
     it('has as many databases as cluster-databases asks for', () => {

@@ -212,7 +212,7 @@ describe('gateway, over sockets', () => {
     const results = await client.pipeline().set('a', '1').ping().get('a').call('PIAZZA', 'STATUS').exec();
     expect(results?.map(([, reply]) => reply)).to.deep.equal(['OK', 'PONG', '1', '{"state":"healthy"}']);
     expect(await client.call('PIAZZA', 'NONSENSE').catch(String)).to.match(/unknown subcommand 'NONSENSE'/);
-    expect(await client.call('CLUSTER', 'NODES')).to.match(/myself,master/);
+    expect(await client.call('CLUSTER', 'NODES')).to.match(/myself,slave/);
     expect(await client.info()).to.match(/cluster_enabled:1/);
   });
 

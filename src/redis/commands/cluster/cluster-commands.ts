@@ -2,7 +2,7 @@
  * The CLUSTER command: presents our topology (the "view") in Redis Cluster's format, for cluster-aware clients.
  *
  * Client libraries assume that an address belongs either to an owner or to a replica, never to both. So each slave appears
- * as two nodes, one at `port` and one at `readPort`:
+ * as two nodes, one at its port (`masterPortOf`) and one at `readPort`:
  *
  *     SLOTS, SHARDS   0–8191: s1 owns it, s2 replicates it ─► s1:port │ s2:readPort, s1:readPort
  *     NODES           s1 owns 0–8191                       ─► master s1:port 0-8191 │ slave s1:readPort, of s1:port
@@ -15,18 +15,18 @@
  *     redis-py    has one counter for all ranges of an owner, and raises an error where a list is shorter
  *
  * In NODES, a replica has a single master, and clients read all of that master's slots from it. So a slave's read port
- * is listed as a replica of its own main port: only the slots that the slave owns are certain to be readable there. A
- * slave whose record an earlier release has stored may have no read port until it registers again. Its main port is
- * listed instead.
+ * is listed as a replica of its own main port: only the slots that the slave owns are certain to be readable there.
  *
- * A gateway appears only in its own reply to NODES. It owns no slot, so no client is ever redirected to it.
+ * Clients add up the replies of all nodes, so no gateway is listed. But Lettuce and `redis-cli` need a line with
+ * `myself` in NODES, and the latter takes the address that it has dialled for that node. So a gateway poses as a read
+ * port, whose keys nobody counts.
  */
 import { addTo } from '../../../common/util/add-to.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { key, type SlaveId, type Slot, SLOTS } from '../../../common/ids.ts';
 import { Failure, Pairs, type Reply, Simple } from '../../../common/reply.ts';
 import { slotOfKey } from '../../../common/slot.ts';
-import type { SlaveRecord, View } from '../../../common/view.ts';
+import { masterPortOf, type SlaveRecord, type View } from '../../../common/view.ts';
 import { ownedSpansOf, type Range, rangesOf, slotCountsOf, type SlotSpan } from './cluster-ranges.ts';
 import { echoing, notAnInteger, textOf } from '../../resp/errors.ts';
 import { type Integer, integerOf } from '../../resp/parse/integer.ts';
@@ -40,7 +40,7 @@ import type { CommandSpec } from '../registry.ts';
 export type Answerer =
   /** `isForReads`: the command arrived on the read port, which clients see as a separate node. */
   | { readonly kind: 'slave'; readonly id: SlaveId; readonly isForReads?: boolean }
-  | { readonly kind: 'gateway'; readonly host: string; readonly port: number; readonly peerPort: number };
+  | { readonly kind: 'gateway'; readonly host: string; readonly port: number };
 
 export interface ClusterFacts {
   readonly view: View;
@@ -98,15 +98,16 @@ export function clusterCommand(args: readonly Buffer[], facts: ClusterFacts): Re
   }
 }
 
-function topologyOf({ view, answerer }: ClusterFacts): Topology {
+function topologyOf(facts: ClusterFacts): Topology {
+  const { view, answerer } = facts;
   const owned = ownedSpansOf(view);
-  const addresses = clientNodesOf(view).map(({ record, port }) => ({ host: record.host, port }));
-  const isMaster = answerer.kind === 'slave' && answerer.isForReads !== true;
+  const addresses = clientNodesOf(view).flatMap(({ record, port }) => [{ host: record.host, port }, record]);
+  const own = ownNodeOf(facts);
   return {
     addresses: answerer.kind === 'gateway' ? [answerer, ...addresses] : addresses,
-    ownSpans: (isMaster ? owned.get(answerer.id) : undefined) ?? [],
+    ownSpans: (own?.role === 'master' ? owned.get(own.record.id) : undefined) ?? [],
     assignedSpans: [...owned.values()].flat(),
-    ownEpoch: ownEpochOf(view, answerer),
+    ownEpoch: ownEpochOf(facts),
     highestEpoch: Math.max(0, ...[...owned.keys()].map((id) => epochOf(view, id))),
   };
 }
@@ -116,12 +117,11 @@ function aboutNode(
   [, subcommand = EMPTY, argument = EMPTY, count = EMPTY]: readonly Buffer[],
   facts: ClusterFacts,
 ): Reply {
-  const { answerer } = facts;
   switch (subcommand.toString('latin1').toLowerCase()) {
     case 'myid':
-      return Buffer.from(myId(answerer));
+      return Buffer.from(myId(facts));
     case 'myshardid':
-      return Buffer.from(shardIdOf(answerer.kind === 'slave' ? nodeIdOfSlave(answerer.id) : myId(answerer)));
+      return Buffer.from(shardIdOf(ownMasterIdOf(facts)));
     case 'replicas':
     case 'slaves':
       return replicasOf(textOf(argument), facts);
@@ -134,12 +134,13 @@ function aboutNode(
   }
 }
 
-function replicasOf(id: string, { view, answerer }: ClusterFacts): Reply {
+function replicasOf(id: string, facts: ClusterFacts): Reply {
+  const { view } = facts;
   const node = clientNodesOf(view).find((each) => each.id === id);
-  if (node === undefined) return id === myId(answerer) ? [] : echoing(`ERR Unknown node ${id.slice(0, 128)}`);
+  if (node === undefined) return id === myId(facts) ? [] : echoing(`ERR Unknown node ${id.slice(0, 128)}`);
   if (node.role !== 'master') return notAMaster;
   const replica = readNodeOf(node.record);
-  return replica === undefined ? [] : [Buffer.from(nodeLine(view, replica, myId(answerer)))];
+  return replica === undefined ? [] : [Buffer.from(nodeLine(view, replica, myId(facts)))];
 }
 
 function keysInSlot(slot: Integer | undefined, count: Integer | undefined, facts: ClusterFacts): Reply {
@@ -149,9 +150,27 @@ function keysInSlot(slot: Integer | undefined, count: Integer | undefined, facts
   return facts.keysInSlot?.(slot as Slot, Number(count)) ?? [];
 }
 
-function myId(answerer: Answerer): string {
-  if (answerer.kind === 'gateway') return nodeIdOfGateway(answerer.host, answerer.port);
-  return answerer.isForReads === true ? nodeIdOfReads(answerer.id) : nodeIdOfSlave(answerer.id);
+/** The node that answers, or that a gateway poses as. Undefined if the view has no such slave yet. */
+function ownNodeOf({ view, answerer }: ClusterFacts): ClientNode | undefined {
+  const record = answerer.kind === 'slave' ? view.slaves.get(answerer.id) : firstLivingOf(view);
+  if (record === undefined) return undefined;
+  const isMaster = answerer.kind === 'slave' && answerer.isForReads !== true;
+  return (isMaster ? undefined : readNodeOf(record)) ?? masterOf(record);
+}
+
+/** The first slave that is not dead, or else the first. */
+function firstLivingOf({ slaves }: View): SlaveRecord | undefined {
+  const records = [...slaves.values()];
+  return records.find(({ stage }) => stage !== 'dead') ?? records[0];
+}
+
+const myId = (facts: ClusterFacts): string => ownNodeOf(facts)?.id ?? ownMasterIdOf(facts);
+
+function ownMasterIdOf(facts: ClusterFacts): string {
+  const { answerer } = facts;
+  if (answerer.kind === 'slave') return nodeIdOfSlave(answerer.id);
+  const own = ownNodeOf(facts);
+  return own === undefined ? nodeIdOfGateway(answerer.host, answerer.port) : nodeIdOfSlave(own.record.id);
 }
 
 function countKeysInSlot(argument: Buffer, facts: ClusterFacts): Reply {
@@ -195,25 +214,25 @@ const masterOf = (record: SlaveRecord): ClientNode => ({
   record,
   role: 'master',
   id: nodeIdOfSlave(record.id),
-  port: record.port,
+  port: masterPortOf(record),
 });
 
-/** The node for a slave's read port; undefined if it has none. */
+/**
+ * The node for a slave's read port. Undefined if clients cannot be told that port: the record is from an earlier
+ * release, or the slave is behind NAT, of which only one port is known.
+ */
 const readNodeOf = (record: SlaveRecord): ClientNode | undefined =>
-  record.readPort === undefined
+  record.readPort === undefined || record.announcedPort !== undefined
     ? undefined
     : { record, role: 'replica', id: nodeIdOfReads(record.id), port: record.readPort };
-
-/** The replica node of a slave that has no read port, and so serves reads on its main port. */
-const firstPortOf = (record: SlaveRecord): ClientNode => ({ ...masterOf(record), role: 'replica' });
 
 /**
  * The owner, then the nodes for reads: the replicas and, last, the owner. Slaves that are not in the view are left out,
  * since their addresses are unknown.
  */
-function nodesOf(view: View, { slaves }: Range): readonly ClientNode[] {
+function nodesOf(view: View, { slaves }: Pick<Range, 'slaves'>): readonly ClientNode[] {
   const [owner, ...copies] = slaves.map((id) => view.slaves.get(id));
-  const readers = copies.map((copy) => copy && (readNodeOf(copy) ?? firstPortOf(copy)));
+  const readers = copies.map((copy) => copy && readNodeOf(copy));
   const nodes = [owner && masterOf(owner), ...readers, owner && readNodeOf(owner)];
   return nodes.filter((node) => node !== undefined);
 }
@@ -226,21 +245,21 @@ const slotNode = ({ record, id, port }: ClientNode): Reply => [
   [],
 ];
 
-/** A shard consists of all ranges that have the same members in the same order. */
+/**
+ * Each owner has one shard, since rueidis keeps only the last shard of a master. Its replicas are the slaves that hold
+ * all of its slots.
+ */
 function shards(view: View): Reply {
-  const found = new Map<string, Range[]>();
-  for (const range of rangesOf(view)) {
-    const members = range.slaves.join(' ');
-    addTo(found, members, range);
-  }
+  const found = new Map<SlaveId | undefined, Range[]>();
+  for (const range of rangesOf(view)) addTo(found, range.slaves[0], range);
   return Array.from(found.values(), (ranges) => shard(view, ranges));
 }
 
 function shard(view: View, ranges: readonly Range[]): Reply {
-  const [first] = ranges;
+  const slaves = ranges[0]?.slaves.filter((id) => ranges.every((range) => range.slaves.includes(id))) ?? [];
   return new Pairs([
     ['slots', ranges.flatMap((range) => [range.first, range.last])],
-    ['nodes', first ? nodesOf(view, first).map(shardNode) : []],
+    ['nodes', nodesOf(view, { slaves }).map(shardNode)],
   ]);
 }
 
@@ -260,13 +279,15 @@ function healthOf({ stage }: SlaveRecord): string {
   return stage === 'joining' ? 'loading' : 'online';
 }
 
-function nodes({ view, answerer }: ClusterFacts): string {
+function nodes(facts: ClusterFacts): string {
+  const { view } = facts;
+  const mine = myId(facts);
   const owned = ownedSpansOf(view);
   const lines = clientNodesOf(view).map((node) => {
     const spans = node.role === 'master' ? (owned.get(node.record.id) ?? []).map(spanText) : [];
-    return [nodeLine(view, node, myId(answerer)), ...spans].join(' ');
+    return [nodeLine(view, node, mine), ...spans].join(' ');
   });
-  return [...gatewayLine(view, answerer), ...lines].map((line) => `${line}\n`).join('');
+  return lines.map((line) => `${line}\n`).join('');
 }
 
 const clientNodesOf = (view: View): readonly ClientNode[] =>
@@ -281,12 +302,6 @@ function nodeLine(view: View, { record, role, id, port }: ClientNode, mine: stri
   const link = record.stage === 'dead' ? 'disconnected' : 'connected';
   const address = `${record.host}:${port}@${record.peerPort}`;
   return [id, address, flags, master, 0, 0, epochOf(view, record.id), link].join(' ');
-}
-
-function gatewayLine(view: View, answerer: Answerer): readonly string[] {
-  if (answerer.kind !== 'gateway') return [];
-  const { host, port, peerPort } = answerer;
-  return [`${myId(answerer)} ${host}:${port}@${peerPort} myself,master - 0 0 ${view.epoch} connected`];
 }
 
 /** `fail?` and `fail` are the words of Redis for "perhaps dead" and "dead". */
@@ -304,22 +319,24 @@ const epochOf = (view: View, id: SlaveId): number =>
     0,
   );
 
-const ownEpochOf = (view: View, answerer: Answerer): number =>
-  answerer.kind === 'slave' ? epochOf(view, answerer.id) : view.epoch;
+function ownEpochOf(facts: ClusterFacts): number {
+  const own = ownNodeOf(facts);
+  return own === undefined ? 0 : epochOf(facts.view, own.record.id);
+}
 
-function info({ view, answerer }: ClusterFacts): string {
+function info(facts: ClusterFacts): string {
+  const { view } = facts;
   const counts = slotCountsOf(view);
-  const gateways = answerer.kind === 'gateway' ? 1 : 0;
   const fields: readonly (readonly [string, string | number])[] = [
     ['cluster_state', counts.ok + counts.suspect === SLOTS ? 'ok' : 'fail'],
     ['cluster_slots_assigned', counts.assigned],
     ['cluster_slots_ok', counts.ok],
     ['cluster_slots_pfail', counts.suspect],
     ['cluster_slots_fail', counts.dead],
-    ['cluster_known_nodes', clientNodesOf(view).length + gateways],
+    ['cluster_known_nodes', clientNodesOf(view).length],
     ['cluster_size', ownedSpansOf(view).size],
     ['cluster_current_epoch', view.epoch],
-    ['cluster_my_epoch', ownEpochOf(view, answerer)],
+    ['cluster_my_epoch', ownEpochOf(facts)],
   ];
   return fields.map(([name, value]) => `${name}:${value}\r\n`).join('');
 }

@@ -20,14 +20,18 @@ import { Push } from '../../../common/reply.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import { TextSet } from '../../../common/util/text-set.ts';
 import { encodeReply } from '../../resp/writer.ts';
-import { matchesExactly } from '../../../common/glob/glob.ts';
+import { matcherOf, matchesExactly } from '../../../common/glob/glob.ts';
 import { mayHearOf, maySee, type User } from '../../keyspace/rights.ts';
 import { PatternMap } from '../../../common/glob/pattern-map.ts';
+import { Subscriptions } from '../../mesh/subscriptions.ts';
+import type { SubscriberCounts } from './pubsub-command.ts';
 
 export interface Listener {
   protocol: 2 | 3;
   user: User | undefined;
   subscriptions: number;
+  /** Whether the client connected to a read port. */
+  readonly isForReads: boolean;
   /**
    * Sends bytes that answer no command, after all replies so far, including those that are still to come. They must be
    * encoded for the listener's protocol.
@@ -96,6 +100,7 @@ export class Channels<L extends Listener = Listener> {
     shard: new KeyMap<Set<L>, string>(),
   };
   readonly #names = new Map<Listener, Names & { readonly listener: L }>();
+  readonly #atReadPort = new Subscriptions();
   readonly #count: Counting;
   keyEvents = 0;
 
@@ -119,6 +124,7 @@ export class Channels<L extends Listener = Listener> {
     names.weight += weightOf(name);
     names.last = this.#count(kind, name, 1);
     listener.subscriptions += 1;
+    if (listener.isForReads) this.#atReadPort.set(kind, name, this.#atReadPort.countOf(kind, name) + 1);
     if (isAboutKeys(kind, name)) this.keyEvents += 1;
     this.#names.set(listener, names);
     const others = this.#listeners[kind].get(name);
@@ -133,6 +139,7 @@ export class Channels<L extends Listener = Listener> {
     names.weight -= weightOf(name);
     this.#count(kind, name, -1);
     listener.subscriptions -= 1;
+    if (listener.isForReads) this.#atReadPort.set(kind, name, this.#atReadPort.countOf(kind, name) - 1);
     if (isAboutKeys(kind, name)) this.keyEvents -= 1;
     if (listener.subscriptions === 0) this.#names.delete(listener);
     const others = this.#listeners[kind].get(name);
@@ -158,6 +165,19 @@ export class Channels<L extends Listener = Listener> {
   /** How many names of this kind have a subscriber. */
   sizeOf(kind: Listening): number {
     return this.#listeners[kind].size;
+  }
+
+  /** The subscribers at the read port, or those at the other ports. Cluster clients take the two for separate nodes. */
+  countsAt(isForReads: boolean): SubscriberCounts {
+    const countOf = (kind: Listening, name: string): number => {
+      const readers = this.#atReadPort.countOf(kind, name);
+      return isForReads ? readers : (this.#listeners[kind].get(name)?.size ?? 0) - readers;
+    };
+    const namesOf = (kind: Listening, pattern = '*'): readonly string[] => {
+      const all = kind === 'pattern' ? this.#listeners.pattern.all : this.#listeners[kind];
+      return [...all.keys()].filter((name) => countOf(kind, name) > 0).filter(matcherOf(pattern));
+    };
+    return { countOf, namesOf };
   }
 
   /** The listeners that get this channel's messages, by name or by pattern. */

@@ -34,6 +34,10 @@ export class EarlySubscription implements Subscriber {
     return this.#client.user;
   }
 
+  get isForReads(): boolean {
+    return this.#client.isForReads;
+  }
+
   push(bytes: Buffer): void {
     this.#bytes += bytes.length;
     if (this.#bytes > BYTES_MAX) this.closeAfterReplies();

@@ -1,9 +1,12 @@
-/** PUBSUB: who has subscribed to what, at all servers. */
+/** PUBSUB: who has subscribed to what. */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { type Reply, Simple } from '../../../common/reply.ts';
 import type { PubSub } from './pubsub.ts';
 
-export function pubsubReply([, arg = EMPTY, ...rest]: readonly Buffer[], pubsub: PubSub): Reply {
+/** The subscribers of all servers, or of one node. */
+export type SubscriberCounts = Pick<PubSub, 'countOf' | 'namesOf'>;
+
+export function pubsubReply([, arg = EMPTY, ...rest]: readonly Buffer[], pubsub: SubscriberCounts): Reply {
   const subcommand = arg.toString('latin1').toLowerCase();
   const kind = subcommand.startsWith('shard') ? 'shard' : 'channel';
   switch (subcommand) {

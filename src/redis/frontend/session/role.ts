@@ -153,6 +153,8 @@ export interface DispatcherOptions extends Pick<Stoppable, 'shutDown' | 'saving'
   readonly hotKeys?: HotKeys | undefined;
   /** Whether this server is one of several that act as a single Redis (`client/other-clients.ts`). */
   readonly isOneOfSeveral?: boolean | undefined;
+  /** Whether the topology names this dispatcher's ports, so that each answers only for itself. */
+  readonly isNode?: boolean | undefined;
   /** Answers SENTINEL commands. Absent on servers that do not support them. */
   readonly sentinel?: Sentinel | undefined;
   /** Answers the SYNC of `redis-cli --rdb`. Absent on servers that cannot make a backup. */

@@ -13,7 +13,7 @@ import { copyCountOf } from '../../../common/failure-domains.ts';
 import type { Partition } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import type { Instant } from '../../../common/time.ts';
-import { membersMinOf, ownerOf } from '../../../common/view.ts';
+import { masterPortOf, membersMinOf, ownerOf } from '../../../common/view.ts';
 import { CLUSTERDOWN, TRYAGAIN } from '../../replication/history.ts';
 import {
   hasLapsed,
@@ -102,7 +102,7 @@ export function redirect(state: State, place: KeyLocation): Failure {
 }
 
 /**
- * A redirect to the owner's main client port, even if the owner is this slave. A key under a slot rule gets ASK: after
+ * A redirect to the owner's port in the topology, even if the owner is this slave. A key under a slot rule gets ASK: after
  * MOVED, a cluster client would compute Redis' slot again, and come back.
  */
 export function movedToOwner({ view }: State, { partition, slot, keys: [first] = [] }: KeyLocation): Failure {
@@ -114,7 +114,7 @@ export function movedToOwner({ view }: State, { partition, slot, keys: [first] =
     first !== undefined && view !== undefined && slotOfKey(first, view.settings) !== slotOf(first)
       ? 'ASK'
       : 'MOVED';
-  return new Failure(`${code} ${slot} ${record.host}:${record.port}`);
+  return new Failure(`${code} ${slot} ${record.host}:${masterPortOf(record)}`);
 }
 
 /** The coordination server confirms that this slave still owns these partitions (P7). */

@@ -255,10 +255,9 @@ describe('with default options', () => {
       const atGateway = String(await single().cluster('NODES'))
         .trim()
         .split('\n');
-      expect(atGateway).to.have.length(2 * slaves.length + 1);
-      expect(atGateway.find((line) => line.includes('myself'))).to.match(
-        new RegExp(`:${port}@\\d+ myself,master .*connected$`),
-      );
+      expect(atGateway).to.have.length(2 * slaves.length);
+      expect(atGateway.find((line) => line.includes('myself'))).to.include(' myself,slave ');
+      expect(atGateway.join()).to.not.include(`:${port}@`);
     });
 
     it('INFO is ok everywhere', async () => {

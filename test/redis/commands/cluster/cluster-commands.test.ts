@@ -75,7 +75,7 @@ const usual = viewOf(
 );
 const asSlave: Answerer = { kind: 'slave', id: slaveId('s1') };
 const asReader: Answerer = { ...asSlave, isForReads: true };
-const asGateway: Answerer = { kind: 'gateway', host: '10.0.0.9', port: 7000, peerPort: 17000 };
+const asGateway: Answerer = { kind: 'gateway', host: '10.0.0.9', port: 7000 };
 const [ID1, ID2, ID3] = ['s1', 's2', 's3'].map((id) => nodeIdOfSlave(slaveId(id))) as [
   string,
   string,
@@ -139,12 +139,20 @@ describe('CLUSTER SLOTS', () => {
     ]);
   });
 
-  it('names a copy of an earlier version by its only port', () => {
+  it('names no replica for a record of an earlier version, which has no read port', () => {
     const view = viewOf(
       [earlier(1), earlier(2)],
       [0, 1, 2, 3].map(() => configuration(1, 1, 2)),
     );
-    expect(plain(ask('SLOTS', view))).to.deep.equal([[0, 16383, node(7001, ID1), node(7002, ID2)]]);
+    expect(plain(ask('SLOTS', view))).to.deep.equal([[0, 16383, node(7001, ID1)]]);
+  });
+
+  it("names the node port in place of a gateway's, and behind NAT only the announced port", () => {
+    const configurations = [0, 1, 2, 3].map(() => configuration(1, 1));
+    const slotsWith = (ports: Partial<SlaveRecord>): unknown =>
+      plain(ask('SLOTS', viewOf([{ ...slave(1), ...ports }], configurations)));
+    expect(slotsWith({ nodePort: 9 })).to.deep.equal([[0, 16383, node(9, ID1), node(8001, READ1)]]);
+    expect(slotsWith({ nodePort: 9, announcedPort: 30_001 })).to.deep.equal([[0, 16383, node(30_001, ID1)]]);
   });
 
   it('does not send readers to the dead', () => {
@@ -193,6 +201,19 @@ describe('CLUSTER SHARDS', () => {
     expect(text).to.include(`$2 id $40 ${READ2} $4 port :8002 `);
     expect(text).to.include('$4 role $7 replica $18 replication-offset :0 $6 health $4 fail');
   });
+
+  it('has one shard for each owner, whose replicas hold all of its slots', () => {
+    const healing = viewOf(
+      [slave(1), slave(2), slave(3)],
+      [configuration(3, 1, 2, 3), configuration(4, 2, 1), configuration(5, 1, 3), configuration(6, 1, 3, 2)],
+    );
+    const text = encodeReply(ask('SHARDS', healing), 2).toString().replaceAll('\r\n', ' ');
+    const shards = text.split('$5 slots ').slice(1);
+    expect(shards.map((shard) => shard.match(/(?<=:)[1-9]\d*/g)?.join(' '))).to.deep.equal([
+      '4095 8192 12287 12288 16383 7001 8003 8001',
+      '4096 8191 7002 8001 8002',
+    ]);
+  });
 });
 
 describe('CLUSTER NODES', () => {
@@ -218,15 +239,10 @@ describe('CLUSTER NODES', () => {
     expect(text).to.equal(`${ID1} 10.0.0.1:7001@17001 myself,master - 0 0 0 connected\n`);
   });
 
-  it('has the gateway in its own reply, without slots', () => {
-    const [first, ...others] = bulkText(ask('NODES', usual, asGateway))
-      .trim()
-      .split('\n');
-    expect(first).to.equal(
-      `${nodeIdOfGateway('10.0.0.9', 7000)} 10.0.0.9:7000@17000 myself,master - 0 0 9 connected`,
-    );
-    expect(others).to.have.lengthOf(6);
-    expect(others.join()).to.not.include('myself');
+  it('has no gateway, which poses as the read port of a slave that lives', () => {
+    expect(ask('NODES', usual, asGateway)).to.deep.equal(ask('NODES', usual, asReader));
+    const text = bulkText(ask('NODES', viewOf([slave(1, 'dead'), slave(2)], []), asGateway));
+    expect(text.match(/\S+ myself\S+/g)).to.deep.equal(['10.0.0.1:8002@17002 myself,slave']);
   });
 
   it('says who is late and who is dead', () => {
@@ -246,7 +262,7 @@ describe('CLUSTER INFO', () => {
     expect(facts.get('cluster_slots_ok')).to.equal('16384');
     expect([facts.get('cluster_known_nodes'), facts.get('cluster_size')]).to.deep.equal(['6', '2']);
     expect([facts.get('cluster_current_epoch'), facts.get('cluster_my_epoch')]).to.deep.equal(['9', '5']);
-    expect(infoOf(usual, asGateway).get('cluster_known_nodes')).to.equal('7');
+    expect(infoOf(usual, asGateway).get('cluster_known_nodes')).to.equal('6');
   });
 
   it('is still ok when owners are late, and fails when one is dead, gone, or another store', () => {
@@ -274,7 +290,8 @@ describe('CLUSTER KEYSLOT, MYID, COUNTKEYSINSLOT, HELP', () => {
     expect(text('KEYSLOT abc')).to.equal(':7638');
     expect(text('MYID')).to.equal(`$40\r\n${ID1}`);
     expect(text('MYID', asReader)).to.equal(`$40\r\n${READ1}`);
-    expect(text('MYID', asGateway)).to.equal(`$40\r\n${nodeIdOfGateway('10.0.0.9', 7000)}`);
+    expect(text('MYID', asGateway)).to.equal(`$40\r\n${READ1}`);
+    expect(plain(ask('MYID', viewOf([], []), asGateway))).to.equal(nodeIdOfGateway('10.0.0.9', 7000));
     expect(text('COUNTKEYSINSLOT 16383')).to.equal(':16384');
     expect(text('COUNTKEYSINSLOT 16384')).to.equal('-ERR Invalid slot');
     expect(text('COUNTKEYSINSLOT -1')).to.equal('-ERR Invalid slot');
@@ -367,6 +384,7 @@ describe("a step of a Redis Cluster's set-up", () => {
     ['ADDSLOTS x', /^-ERR Invalid or out of range slot/],
     ['MEET 10.0.0.1 7002 17002', /^\+OK/],
     ['MEET 10.0.0.9 7000', /^\+OK/, asGateway],
+    ['MEET 10.0.0.1 7001', /^\+OK/, asSlave, viewOf([{ ...slave(1), nodePort: 9 }], [])],
     ['MEET 127.0.0.1 7001', /^\+OK/, asSlave, local],
     ['MEET 10.0.0.1 7004', /^-ERR 10.0.0.1:7004 is not in CLUSTER NODES.*--servers/],
     ['MEET 10.0.0.2 7001', /^-ERR 10.0.0.2:7001 is not in CLUSTER NODES/],

@@ -30,7 +30,7 @@ import type { Request } from '../../../resp/request.ts';
 import { encodeReply, SegmentPool } from '../../../resp/writer.ts';
 import { RespConnection, type RespHandler } from './connection.ts';
 import { LargeCommands } from './large-commands.ts';
-import { InFlight, type ConnectionLimits, type Traffic, TickEnd } from './shared.ts';
+import { type Arrival, InFlight, type ConnectionLimits, type Traffic, TickEnd } from './shared.ts';
 import type { ConnectionDeps } from './connection-deps.ts';
 import { DEPARTURE_MS_MAX, Departures } from '../departures.ts';
 import type { InputClock } from '../input-end.ts';
@@ -69,8 +69,7 @@ const IDLE_LOOK_MS = 500;
 const QUIET_TURNS = 3;
 
 /** The properties of the port at which a client arrived. */
-interface Entrance {
-  readonly isForReads: boolean;
+interface Entrance extends Omit<Arrival, 'id'> {
   /** Whether clients must use TLS. */
   readonly isEncrypted: boolean;
 }
@@ -209,7 +208,7 @@ export class Clients {
     const excess = this.#isFull ? this.#newExcess() : undefined;
     const deps = excess === undefined ? this.#deps : { ...this.#deps, handler: excess };
     const connection = new RespConnection(
-      { id: this.#nextId(), isForReads: entrance.isForReads },
+      { id: this.#nextId(), isForReads: entrance.isForReads, isForNode: entrance.isForNode },
       socket,
       deps,
     );

@@ -93,10 +93,12 @@ export interface RespServer {
   /** Bytes of all clients since the start: commands that have arrived, and answers that were sent. */
   readonly traffic: Readonly<Traffic>;
   /**
-   * Listens on another port (0: chosen by the system), for clients that only read. The limits apply to both ports
+   * Listens on another port (0: chosen by the system), for clients that only read. The limits apply to all ports
    * together. Resolves with the port.
    */
   listenForReads(port: number): Promise<number>;
+  /** Like `listenForReads`, for clients of the slave itself, if the first port is a gateway's. */
+  listenAsNode(port: number): Promise<number>;
   /** Listens for clients at one more address. `isTlsRequired` demands TLS there, even if the first address does not. */
   listenAt(address: Address, isTlsRequired?: boolean): Promise<void>;
   listenAtPath(place: UnixPlace): Promise<void>;
@@ -122,6 +124,8 @@ export interface RespServer {
   close(): Promise<void>;
 }
 
+type PortKind = 'main' | 'reads' | 'node';
+
 export interface RespServerOptions extends ClientsOptions {
   readonly host: string;
   /** 0: the system chooses a port. */
@@ -145,18 +149,27 @@ export async function serveResp(options: RespServerOptions): Promise<RespServer>
     keepAliveMs: KEEP_ALIVE_MS,
     onRefused: (why: string) => clients.onRefused(why),
   };
-  const acceptor = (tls: Encryption | undefined, isForReads: boolean) => (socket: PlainSocket) => {
+  const acceptor = (tls: Encryption | undefined, kind: PortKind) => (socket: PlainSocket) => {
     const one = tls === undefined ? socket : new TlsOrPlain(socket, tls);
-    const entrance = { isForReads, isEncrypted: tls?.isRequired === true };
+    const entrance = {
+      isForReads: kind === 'reads',
+      isForNode: kind === 'node',
+      isEncrypted: tls?.isRequired === true,
+    };
     if ((socket.file ?? 0) >= files - LAST_FILES) clients.turnAway(one, entrance, 'EMFILE');
     else clients.accept(one, entrance);
   };
-  const open = (address: Address, isForReads: boolean, tls = encryption): Promise<SocketListener> =>
-    sockets.listen({ ...address, ...tuning }, acceptor(tls, isForReads));
-  const first = await open({ host, port }, false);
+  const open = (address: Address, kind: PortKind, tls = encryption): Promise<SocketListener> =>
+    sockets.listen({ ...address, ...tuning }, acceptor(tls, kind));
+  const first = await open({ host, port }, 'main');
   if (clients.max === clientsMaxOf(files) && clients.max < CLIENTS_MAX) log?.warn(fewerClients(files));
   const listeners = [first];
   const hosts = [host];
+  const openBeside = async (wanted: number, kind: PortKind): Promise<number> => {
+    const listener = await open({ host, port: wanted }, kind);
+    listeners.push(listener);
+    return listener.port;
+  };
   return {
     port: first.port,
     sockets: sockets.kind,
@@ -174,18 +187,17 @@ export async function serveResp(options: RespServerOptions): Promise<RespServer>
     get rejected() {
       return clients.rejected;
     },
-    listenForReads: async (readPort) => {
-      const listener = await open({ host, port: readPort }, true);
-      listeners.push(listener);
-      return listener.port;
-    },
+    listenForReads: (wanted) => openBeside(wanted, 'reads'),
+    listenAsNode: (wanted) => openBeside(wanted, 'node'),
     listenAt: async (address, isTlsRequired = false) => {
       const tls = isTlsRequired ? encryption && required(encryption) : encryption;
-      listeners.push(await open(address, false, tls));
+      listeners.push(await open(address, 'main', tls));
       hosts.push(address.host);
     },
     listenAtPath: async (place) => {
-      listeners.push(await openUnixListener(sockets, { ...place, ...tuning }, acceptor(noEncryption, false)));
+      listeners.push(
+        await openUnixListener(sockets, { ...place, ...tuning }, acceptor(noEncryption, 'main')),
+      );
     },
     limitClients: (max) => clients.limit(max, files),
     limitBulks: (bytesMax) => clients.limitBulks(bytesMax),

@@ -36,10 +36,11 @@ export const requestLimitsOf = (
   isServer: boolean,
 ): RequestLimits => (isServer ? serverRequest : request);
 
-/** A new connection. `isForReads` is set if it arrived on the read-only port. */
+/** A new connection. `isForReads` is set if it arrived on the read-only port, and `isForNode` on the node port. */
 export interface Arrival {
   readonly id: number;
   readonly isForReads: boolean;
+  readonly isForNode?: boolean | undefined;
 }
 
 /** The bytes read and written for all clients since the start. With TLS, the plaintext is counted. */
