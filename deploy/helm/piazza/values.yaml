@@ -46,6 +46,9 @@ resources:
 # How long a pod that is to stop waits for /safez. Make it longer than copying all data takes: afterwards the pod stops anyway.
 safeWaitSeconds: 600
 
+# How long a pod may then take to stop, with its last dump. null: an hour if `options` ask for such a dump, and otherwise 30 seconds.
+stopSeconds: null
+
 # required: each pod on a node of its own. preferred: also on fewer nodes, where the loss of one may stop the cluster.
 antiAffinity: required
 topologyKey: kubernetes.io/hostname

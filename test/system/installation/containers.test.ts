@@ -137,6 +137,21 @@ describe('the Helm chart', () => {
     expect(two.replace('replicas: 5', 'replicas: 4')).to.equal(one);
   });
 
+  for (const [values, seconds] of [
+    ['machines=3', 630],
+    ['machines=1', 30],
+    ['options.save=', 630],
+    ['options.save=3600 1', 4_200],
+    ['options.shutdown-on-sigterm=nosave', 630],
+    ['options.shutdown-on-sigterm=save now', 4_200],
+    ['stopSeconds=100,options.save=3600 1', 700],
+  ] as const)
+    it(`gives a pod ${seconds} s to stop with ${values}`, async () => {
+      expect(await rendered('a', `--set=${values}`)).to.include(
+        `terminationGracePeriodSeconds: ${seconds}\n`,
+      );
+    });
+
   it('spreads pods over zones, also with the values of a release that knew none', async () => {
     const ruleWith = async (values: string) =>
       /whenUnsatisfiable: (\w+)/.exec(await rendered('a', `--set=${values}`))?.[1];

@@ -19,8 +19,9 @@ spec:
   {{- with .Values.priorityClassName }}
   priorityClassName: {{ quote . }}
   {{- end }}
-  {{- /* A stop takes as long as its last dump. The server itself limits the rest. */}}
-  terminationGracePeriodSeconds: {{ add $safeWait 3600 }}
+  {{- /* A stop takes as long as its last dump, and the server limits the rest. Karpenter deletes a pod with a long period unasked. */}}
+  {{- $hasLastDump := or $options.save (has "save" (splitList " " (lower (toString (get $options "shutdown-on-sigterm"))))) }}
+  terminationGracePeriodSeconds: {{ add $safeWait (.Values.stopSeconds | default (ternary 3600 30 (not (empty $hasLastDump)))) }}
   affinity:
     podAntiAffinity:
       {{- $term := dict "topologyKey" .Values.topologyKey "labelSelector" (dict "matchLabels" (include "piazza.servers" . | fromYaml)) }}
