@@ -4,6 +4,7 @@ import { totalmem } from 'node:os';
 
 import type { Usage } from '../message/usage.ts';
 import { type Space, spaceOf } from '../disk-space.ts';
+import { kernelBootId } from './clock.ts';
 
 /** Roughly the address space that Node.js itself reserves, including half a gigabyte for the code of each thread. */
 const RESERVED_BYTES = 4.5 * 2 ** 30;
@@ -117,13 +118,16 @@ export function anonymousBytes(): number {
   return lastAnonymousBytes ?? residentBytes();
 }
 
+let kernelBoot: string | undefined;
+
 /** The process's current resource usage. `dir` is its data directory, or undefined if it has none. */
 export const resourcesOf = (
   dir: string | undefined,
-): Pick<Usage, 'memoryBytes' | 'memoryLimitBytes' | 'uptimeMs' | 'disk'> => ({
+): Pick<Usage, 'memoryBytes' | 'memoryLimitBytes' | 'uptimeMs' | 'kernelBoot' | 'disk'> => ({
   memoryBytes: anonymousBytes(),
   memoryLimitBytes: limitBytes,
   uptimeMs: Math.round(1_000 * process.uptime()),
+  kernelBoot: (kernelBoot ??= kernelBootId()),
   disk: dir === undefined ? undefined : spaceAt(dir),
 });
 

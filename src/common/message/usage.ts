@@ -77,6 +77,8 @@ export const usage = record({
   /** The container's limit, or the machine's memory. */
   memoryLimitBytes: bytes,
   uptimeMs: count,
+  /** The kernel's boot id, which the containers of a host share. Omitted if the system has none. */
+  kernelBoot: optional(text(1_024)),
   /** The clients connected now, not counting other servers. */
   clients: count,
   /** The same as `total_commands_processed` in INFO. At a slave, it includes commands that gateways have forwarded. */

@@ -1,11 +1,16 @@
-/** Findings about availability zones, if the cluster has zones configured. */
+/** Findings about machines that fail together: those of one host, and those of one availability zone. */
+import { isLoopback, parseRedisAddress } from '../../common/address.ts';
 import type { Status } from '../../common/message/admin.ts';
+import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
+import { addTo } from '../../common/util/add-to.ts';
 import { zoneSafetyText, zonesIn } from '../text/machines-text.ts';
 import { type Finding, listed } from './finding.ts';
 import { nameOf, type Observations, namedReportsOf } from './observations.ts';
 
-export const zoneFindings = ({ status }: Observations): readonly Finding[] =>
-  status.zoneSafety === undefined ? [] : [...withoutZone(status), ...safety(status)];
+export const zoneFindings = ({ status }: Observations): readonly Finding[] => [
+  ...(status.zoneSafety === undefined ? [] : [...withoutZone(status), ...safety(status)]),
+  ...sharedKernels(status),
+];
 
 function withoutZone(status: Status): readonly Finding[] {
   // The zone of a coordination server that is down may just be unknown.
@@ -26,3 +31,21 @@ function safety(status: Status): readonly Finding[] {
   const advice = 'to survive that, have replicas in two zones or more, and coordination servers in three';
   return [{ level, check: 'zones', text: zoneSafetyText(status) ?? '', advice }];
 }
+
+function sharedKernels(status: Status): readonly Finding[] {
+  const byKernel = new Map<string, string[]>();
+  // A loopback address already tells the operator that the machine is no host of its own.
+  for (const { machine, usage } of processReportsOf(status).filter((report) => !isAtLoopback(report)))
+    if (usage?.kernelBoot !== undefined) addTo(byKernel, usage.kernelBoot, machine);
+  return Array.from(byKernel.values(), (machines) => [...new Set(machines)])
+    .filter((machines) => machines.length > 1)
+    .map((machines) => ({
+      level: 'note',
+      check: 'machines',
+      text: `the machines ${listed(machines)} share a kernel, so they run on one host, and fail together`,
+      advice: 'to survive the loss of that host, give each a host of its own, or give them the same --zone',
+    }));
+}
+
+const isAtLoopback = ({ slave, server }: ProcessReport): boolean =>
+  isLoopback(parseRedisAddress((slave ?? server)?.address ?? '')?.host ?? '');

@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 
+import { kernelBootId } from '../../../src/common/io/clock.ts';
 import {
   anonymousBytesIn,
   hardLimitV1,
@@ -7,6 +8,10 @@ import {
   resourcesOf,
   inheritedLimitV2,
 } from '../../../src/common/io/resources.ts';
+
+describe('the report of a process', () => {
+  it('names its kernel', () => expect(resourcesOf(undefined).kernelBoot).to.equal(kernelBootId()));
+});
 
 describe('the memory of a process', () => {
   it('includes its page tables, but not the mapped pages', () => {
