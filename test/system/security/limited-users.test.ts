@@ -21,7 +21,9 @@ describe('a limited user', () => {
     for (const [name, rules] of Object.entries(USERS))
       await redis.call('ACL', 'SETUSER', name, 'on', '>password', ...rules.split(' '));
     await redis.call('FT.CREATE', 'payroll', 'PREFIX', '1', 'b:', 'SCHEMA', 'n', 'NUMERIC');
-    await until('reported', async () => String(await redis.call('PIAZZA', 'STATUS')).includes('payroll'));
+    await redis.call('straypassword').catch(String);
+    for (const name of ['payroll', 'straypassword'])
+      await until('reported', async () => String(await redis.call('PIAZZA', 'STATUS')).includes(name));
   });
 
   after(async () => {
@@ -43,7 +45,9 @@ describe('a limited user', () => {
   it('sees no index in the status that FT._LIST hides, unlike a user for monitoring', async () => {
     for (const user of ['publisher', 'tenant'])
       for (const text of await statusesOf(user))
-        expect(text, user).to.include('healthy').and.not.include('payroll');
+        expect(text, user)
+          .to.include('healthy')
+          .and.not.match(/payroll|straypassword/);
     expect(await redis.call('FT._LIST')).to.eql([]);
     for (const user of ['reader', 'monitor'])
       for (const text of await statusesOf(user)) expect(text, user).to.include('payroll');

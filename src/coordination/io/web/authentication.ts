@@ -54,8 +54,8 @@ export function mayReadEvents({ users }: Accounts, request: IncomingMessage): bo
   return user !== undefined && mayRun(user, 'piazza|events');
 }
 
-/** Whether the request's user may see the search indexes. The password has been checked, as for `mayReadEvents`. */
-export function maySeeIndexes({ users }: Accounts, request: IncomingMessage): boolean {
+/** Whether the request's user may see the names in the status. The password is checked, as for `mayReadEvents`. */
+export function maySeeNames({ users }: Accounts, request: IncomingMessage): boolean {
   const user = users.get(loginOf(request)?.user ?? DEFAULT_USER);
   return user !== undefined && !isLimitedToSomeKeys(user);
 }

@@ -2,7 +2,7 @@
 import type { IncomingMessage } from 'node:http';
 
 import type { Status } from '../../../common/message/admin.ts';
-import { metricsWithoutIndexes, limitedStatus } from '../../../common/message/limited-status.ts';
+import { limitedMetrics, limitedStatus } from '../../../common/message/limited-status.ts';
 import { type Address, dialHost, formatAddress, isLoopback } from '../../../common/address.ts';
 import type { CoordinationConfig } from '../../../common/config/schema.ts';
 import type { TlsRules } from '../../../common/config/tls-settings.ts';
@@ -29,7 +29,7 @@ import { ProxiedPages } from './proxied-pages.ts';
 import { proxyTo } from './proxy.ts';
 import { type HttpOptions, type HttpRoute, refusalBy, routeAmong, serveHttp } from './server.ts';
 import { statusPages, type StatusSources } from './status-pages.ts';
-import { mayReadEvents, maySeeIndexes, refusalOf, type Refused } from './authentication.ts';
+import { mayReadEvents, maySeeNames, refusalOf, type Refused } from './authentication.ts';
 
 interface Sources {
   readonly observer: Observer;
@@ -178,15 +178,15 @@ const namesOf = ({ httpName = [], advertise, coordination }: CoordinationConfig)
 ];
 
 const statusFor = (request: IncomingMessage, { observer, accounts }: Sources): Status =>
-  maySeeIndexes(accounts, request) ? observer.status() : limitedStatus(observer.status());
+  maySeeNames(accounts, request) ? observer.status() : limitedStatus(observer.status());
 
-/** Anybody gets the metrics, but the names of indexes only whoever would see them in the status. */
+/** Anybody gets the metrics, but the names in them only whoever would see them in the status. */
 const metricsFor = (all: StatusSources['metrics'], sources: Sources): StatusSources['metrics'] => ({
   contentType: all.contentType,
   async text(request) {
     const isAdmitted = refusalBy(guardOf(sources), request) === undefined;
-    const hasNames = isAdmitted && maySeeIndexes(sources.accounts, request);
+    const hasNames = isAdmitted && maySeeNames(sources.accounts, request);
     const text = await all.text(request);
-    return hasNames ? text : metricsWithoutIndexes(text);
+    return hasNames ? text : limitedMetrics(text);
   },
 });
