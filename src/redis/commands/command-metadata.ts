@@ -102,13 +102,19 @@ keyrange_read 1 cluster 0.1.0 stale @slow ~nondeterministic_output
 sentinel -2 server 2.8.4 loading stale no_auth @slow
 sentinel|ckquorum 3 server 2.8.4 loading stale no_auth @slow
 sentinel|failover 3 server 2.8.4 loading stale no_auth @slow
+sentinel|flushconfig 2 server 2.8.4 loading stale no_auth @slow
 sentinel|get-master-addr-by-name 3 server 2.8.4 loading stale no_auth @slow
+sentinel|get-primary-addr-by-name 3 server 8.0.0 loading stale no_auth @slow
 sentinel|help 2 server 6.2.0 loading stale no_auth @slow
 sentinel|master 3 server 2.8.4 loading stale no_auth @slow
 sentinel|masters 2 server 2.8.4 loading stale no_auth @slow
 sentinel|myid 2 server 6.2.0 loading stale no_auth @slow
+sentinel|primaries 2 server 8.0.0 loading stale no_auth @slow
+sentinel|primary 3 server 8.0.0 loading stale no_auth @slow
 sentinel|replicas 3 server 5.0.0 loading stale no_auth @slow
+sentinel|reset 3 server 2.8.4 loading stale no_auth @slow
 sentinel|sentinels 3 server 2.8.4 loading stale no_auth @slow
+sentinel|set -5 server 2.8.4 loading stale no_auth @slow
 sentinel|slaves 3 server 2.8.0 loading stale no_auth @slow
 `;
 

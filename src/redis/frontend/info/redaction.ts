@@ -33,7 +33,7 @@ export function redacted(args: readonly Buffer[]): readonly Buffer[] {
   if (isKeyword(name, 'hello')) return keeping(isHarmlessInHello(args, at));
   if (isKeyword(name, 'migrate')) return keeping(isHarmlessInMigrate(args, at));
   if (isKeyword(name, 'acl') && isKeyword(arg, 'setuser')) return keeping((place) => place < at + 2);
-  if (!isKeyword(name, 'config') || !isKeyword(arg, 'set')) return args;
+  if (!(isKeyword(name, 'config') || isKeyword(name, 'sentinel')) || !isKeyword(arg, 'set')) return args;
   const isSecret = (place: number): boolean =>
     place > at + 2 && SECRET_SETTING.test(args[place - 1]?.toString('latin1', 0, NAME_BYTES_MAX) ?? '');
   return keeping((place) => !isSecret(place));

@@ -60,7 +60,9 @@ const NAMES: ReadonlySet<string> = new Set([
 const COMMANDS = commands.filter(({ name }) => NAMES.has(name));
 
 /** The subcommands that need no topology. */
-const ABOUT_ITSELF: ReadonlySet<string> = new Set(['sentinel|help', 'sentinel|myid', 'sentinel|ckquorum']);
+const ABOUT_ITSELF: ReadonlySet<string> = new Set(
+  ['help', 'myid', 'ckquorum', 'flushconfig', 'reset', 'set'].map((name) => `sentinel|${name}`),
+);
 
 const onlyOwnClient = new Failure(
   'ERR unknown subcommand: this Sentinel has CLIENT ID, GETNAME, SETNAME and SETINFO',

@@ -12,13 +12,15 @@
  */
 import { type Address, hostIn, plainHost } from '../../../common/address.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import { Failure, type Reply, Simple } from '../../../common/reply.ts';
+import { matchesExactly } from '../../../common/glob/glob.ts';
+import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
 import type { Clock } from '../../../common/runner.ts';
 import { nodeIdOfGateway } from '../../commands/cluster/node-id.ts';
 import type { AclClient } from '../../acl/accounts.ts';
 import { bulk, describeMaster, describeReplica, describeSentinel } from './descriptions.ts';
 import { type Event, eventsBetween } from './events.ts';
 import type { Topology } from './topology.ts';
+import { setReplyTo } from './tuning.ts';
 
 /**
  * The maximum number of master names remembered, since anybody may ask and each name multiplies the events. The least
@@ -92,20 +94,30 @@ export class Sentinel {
       this.#options.publish({ channel: bulk(channel), payload: bulk(text) });
   }
 
-  /** `SENTINEL subcommand [name]`, which has passed `checkCommand`. */
-  answer([, arg = EMPTY, given]: readonly Buffer[], client: AclClient): Reply {
+  /** `SENTINEL subcommand [name …]`, which has passed `checkCommand`. */
+  answer([, arg = EMPTY, given, ...options]: readonly Buffer[], client: AclClient): Reply {
     const subcommand = arg.toString('latin1').toLowerCase();
     const name = given?.toString('latin1');
     const dialled = dialledAddressOf(client);
     if (subcommand === 'help') return sentinelHelp;
     if (subcommand === 'myid') return bulk(nodeIdOfGateway(dialled.host, dialled.port));
+    // This Sentinel keeps nothing that could be outdated or unsaved, so the result of these two holds already.
+    if (subcommand === 'flushconfig') return OK;
+    if (subcommand === 'reset') return this.#countMatching(name ?? '');
     const topology = this.topologyFor(client);
     // redis-py asks the next Sentinel after an empty list, but not after an error.
     if (name === undefined) return topology ? this.names.map((one) => describeMaster(one, topology)) : [];
     if (!this.takesName(name)) return noSuchMaster;
     if (subcommand === 'failover') return noFailover;
+    if (subcommand === 'set') return setReplyTo(options);
     if (topology === undefined) return subcommand === 'ckquorum' ? noQuorum : unknown;
     return answerAbout(name, subcommand, topology);
+  }
+
+  /** How many masters have a name that matches. A pattern without wildcards is a name, and any name is accepted. */
+  #countMatching(pattern: string): number {
+    if (!NAME.test(pattern)) return 0;
+    return /[*?[\\]/.test(pattern) ? this.names.filter((name) => matchesExactly(pattern, name)).length : 1;
   }
 
   /** The topology as this client may see it. A client that has not logged in sees only the master. */
@@ -135,8 +147,10 @@ function answerAbout(name: string, subcommand: string, topology: Topology): Repl
   const { master, replicas, sentinels } = topology;
   switch (subcommand) {
     case 'get-master-addr-by-name':
+    case 'get-primary-addr-by-name':
       return [master.host, master.port].map(bulk);
     case 'master':
+    case 'primary':
       return describeMaster(name, topology);
     case 'sentinels':
       return sentinels.map(describeSentinel);
@@ -161,8 +175,12 @@ export const sentinelHelp: Reply = [
   "    Check that this Sentinel is in contact with the cluster's leader.",
   'FAILOVER <master-name>',
   '    Make another machine of piazza-server the master.',
+  'FLUSHCONFIG',
+  '    Do nothing: this Sentinel has no file of its own.',
   'GET-MASTER-ADDR-BY-NAME <master-name>',
   '    Return the ip and port number of the master. Any name is accepted.',
+  'GET-PRIMARY-ADDR-BY-NAME <master-name>, PRIMARY <master-name>, PRIMARIES',
+  '    The same as GET-MASTER-ADDR-BY-NAME, MASTER and MASTERS.',
   'MASTER <master-name>',
   '    Show the state and info of the master.',
   'MASTERS',
@@ -171,8 +189,12 @@ export const sentinelHelp: Reply = [
   '    Return the ID of the Sentinel instance.',
   'REPLICAS <master-name>',
   '    Show a list of replicas for this master and their state.',
+  'RESET <pattern>',
+  '    Count the matching masters. This Sentinel remembers no server that has left.',
   'SENTINELS <master-name>',
   '    Show a list of the other Sentinel instances.',
+  'SET <master-name> <option> <value> [<option> <value> ...]',
+  '    Check the options, and change nothing: the cluster decides failovers.',
   'HELP',
   '    Prints this help.',
 ].map((line) => new Simple(line));

@@ -1,6 +1,7 @@
 /** What a gateway answers to those who take it for a Sentinel, in the forms of Redis 7.0. */
 import { expect } from 'chai';
 
+import { redacted } from '../../../../src/redis/frontend/info/redaction.ts';
 import { Sentinel } from '../../../../src/redis/frontend/sentinel/sentinel.ts';
 import type { Topology } from '../../../../src/redis/frontend/sentinel/topology.ts';
 import { HandClock } from '../../../support/fakes/hand-clock.ts';
@@ -119,6 +120,24 @@ describe('SENTINEL', () => {
   it('sends clients elsewhere from a port that is no Sentinel', () => {
     expect(wireOf(ADDRESS, client)).to.match(/^-ERR .* ask the coordination server, at its --port$/);
     expect(wireOf('SENTINEL HELP', client)).to.match(/^\*\d+ \+SENTINEL <subcommand>/);
+  });
+
+  it("answers to Valkey's names", () => {
+    expect(ask('SENTINEL GET-PRIMARY-ADDR-BY-NAME shop')).to.equal(ask(ADDRESS));
+    expect(ask('SENTINEL PRIMARY shop')).to.equal(ask('SENTINEL MASTER shop'));
+    expect(ask('SENTINEL PRIMARIES')).to.equal(ask('SENTINEL MASTERS'));
+  });
+
+  it('accepts the steps of scripts for operators, also without a leader', () => {
+    becomes(undefined);
+    const steps = ['RESET *', 'RESET shop', 'RESET x*', 'FLUSHCONFIG', 'SET shop quorum 2 auth-pass secret'];
+    expect(steps.map((step) => ask(`SENTINEL ${step}`))).to.eql([':1', ':1', ':0', '+OK', '+OK']);
+    expect(ask('SENTINEL SET shop notification-script /a')).to.match(/^-ERR .* runs no scripts/);
+  });
+
+  it('shows no password of SENTINEL SET in MONITOR or the slow log', () => {
+    const args = 'SENTINEL SET shop auth-pass secret'.split(' ').map((arg) => Buffer.from(arg));
+    expect(redacted(args).join(' ')).to.equal('SENTINEL SET shop auth-pass (redacted)');
   });
 
   it('says how to move the master, and refuses what is not known as Redis does', () => {
