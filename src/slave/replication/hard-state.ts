@@ -118,7 +118,9 @@ function standStill(replica: Replica, host: Host): void {
   host.released.add(replica);
 }
 
-function noteStepDown({ role, partition }: Replica, host: Host): void {
+function noteStepDown({ role, partition, traced }: Replica, host: Host): void {
+  // The next owner may drop these entries, and their traces would then end with a much later commit.
+  traced.length = 0;
   if (role.kind === 'owner') host.notifications?.stepDown(partition);
 }
 

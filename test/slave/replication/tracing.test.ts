@@ -11,6 +11,19 @@ import {
   type Trace,
   type Traced,
 } from '../../../src/slave/replication/tracing.ts';
+import { cluster, configuration, K1 } from '../../support/fakes/slave-bench.ts';
+
+describe('the sampled time of writes', () => {
+  for (const idle of [`INCR ${K1}`, `SETNX ${K1} other`])
+    it(`does not include the quiet time after ${idle}, which logs nothing`, () => {
+      const [a] = cluster(configuration(3, 'a'), {}, 'a');
+      for (const command of [`SET ${K1} abc`, idle, `SET ${K1} abd`]) {
+        a.run(command);
+        a.wait(100);
+      }
+      expect(a.state.host.samples.times).to.include({ writes: 2, committedUs: 0 });
+    });
+});
 
 describe('a traced write', () => {
   let samples: Samples;
