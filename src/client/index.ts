@@ -35,6 +35,7 @@ export type {
   EventKind,
   Healing,
   KeyRange,
+  DeadGateway,
   DivergedPartition,
   LostPartition,
   Place,

@@ -43,6 +43,7 @@ export function init(metadata: ClusterMetadata, { now, wall }: Timed, policy: Po
     ...epochsIn(metadata),
     durableNumber: lastNumber,
     absentServers: [],
+    areVotesMoving: false,
     failedStores: new Set(metadata.failedStores),
     sessions: new Map(),
     links: new Map(),

@@ -176,6 +176,8 @@ export interface Status {
   /** The format in which the slaves store their data (docs/internals/formats.md). */
   readonly level?: number;
   readonly machines: readonly MachineStatus[];
+  /** The servers of `--gateway-only` that were lost within the last day, and not stopped. Omitted if there are none. */
+  readonly deadGateways?: readonly DeadGateway[];
   readonly safety: Safety;
   /** Like `safety`, for the loss of a zone. Omitted unless a server or a slave has a zone. */
   readonly zoneSafety?: Safety;
@@ -212,6 +214,13 @@ export interface Where {
   readonly owner?: string;
   /** The other members, in ring order. */
   readonly copies: readonly string[];
+}
+
+export interface DeadGateway {
+  /** The host:port for clients. */
+  readonly address: string;
+  /** How long ago its link ended. */
+  readonly sinceMs: number;
 }
 
 export interface DivergedPartition {
@@ -486,6 +495,7 @@ const status = record<Status>({
   journal: quorum,
   level: optional(count),
   machines: all(machine),
+  deadGateways: optional(all(record<DeadGateway>({ address: phrase, sinceMs: count }))),
   safety,
   zoneSafety: optional(safety),
   keys: optional(count),

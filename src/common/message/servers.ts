@@ -155,6 +155,8 @@ export const fromServer = union({
     report: optional(record(usageReport)),
     /** Set while the sender's machine is stopping, and still needs the cluster for its last dump (F8). */
     isSaving: optional(flag),
+    /** Set in the last heartbeat of a gateway that is being stopped, so that it is not taken for dead. */
+    isStopping: optional(flag),
   },
 });
 export type FromServer = TypeOf<typeof fromServer>;

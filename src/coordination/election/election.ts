@@ -118,6 +118,11 @@ export class Election {
     return this.isSettled && this.#voterChange.isDone;
   }
 
+  /** Whether this server leads, and the votes are not yet where they belong. */
+  areVotesMoving(now: Instant): boolean {
+    return this.#writer !== undefined && this.#voterChange.areVotesMoving(this.#writer, now);
+  }
+
   /** The current list of voters, or the old and the new list during a membership change. */
   get lists(): readonly List[] {
     return this.#writer?.lists ?? newestWhere(this.#marks(), ({ lists }) => lists.length > 0)?.lists ?? [];

@@ -52,6 +52,9 @@ const TICK_MS = 400;
 /** The check interval while voters are changing or silent. It is shorter, since fewer failures are then tolerated. */
 const SHORT_TICK_MS = 200;
 
+/** The check interval while votes are spread. Each change takes a few checks, and `healthy` waits for them all. */
+const MOVING_TICK_MS = 20;
+
 /**
  * The election timeout is the slaves' failure timeout, but at least this, since a leader contacts the other servers
  * only every `TICK_MS`. It also holds until the cluster's settings are known.
@@ -146,6 +149,13 @@ export class Leadership {
   /** Whether this server leads, and a majority has answered lately. */
   hasQuorum(now: Instant): boolean {
     return this.#quorumCheck.hasQuorum(now);
+  }
+
+  /** Whether this server leads, and the votes are not yet where they belong, given all who are connected now. */
+  areVotesMoving(now: Instant): boolean {
+    if (this.#view === undefined || !this.#election.isLeading) return false;
+    nominateVoters(this.#context, this.#absent, this.#view);
+    return this.#election.areVotesMoving(now);
   }
 
   /** The periodic check of the election and the voters. Returns how soon to call it again, in milliseconds. */
@@ -329,6 +339,7 @@ export class Leadership {
   }
 
   #nextTickMs(now: Instant): number {
+    if (this.#election.areVotesMoving(now)) return MOVING_TICK_MS;
     if (this.#election.isLeading) return this.#election.isEstablished ? TICK_MS : SHORT_TICK_MS;
     const quietMs = this.#timer.quietUntil - now;
     if (quietMs > 0) return quietMs;

@@ -38,6 +38,13 @@ export class VoterChange {
    */
   #poll: { readonly number: number; readonly at: Instant } | undefined;
 
+  /** Whether a lost voter is awaited, or the changes that follow from its loss are under way. */
+  #isReplacing = false;
+  /** The new voters that are not yet known to have the metadata log. */
+  readonly #newcomers = new Set<StoreId>();
+  /** The writer whose commit that ends a joint consensus is not durable yet. */
+  #finishing: MetadataLogWriter | undefined;
+
   /** Whether the last `advance` found no voter to add, remove or wait for. */
   isDone = false;
 
@@ -56,19 +63,44 @@ export class VoterChange {
     if (list === undefined || !writer.isSettled) return;
     if (before !== undefined) return this.#finish(writer, list, before);
     if (this.#request === undefined) return;
-    this.#noteZones(list, this.#request.candidates);
-    const wanted = this.#wanted(list, this.#request, now);
+    const { next, isAwaiting } = this.#plan(list, this.#request, now);
+    this.isDone = next === undefined && !isAwaiting;
+    if (next === undefined || !this.#isConfirmed(writer, [list, next], now)) return;
+    for (const voter of next) if (!list.includes(voter)) this.#newcomers.add(voter);
+    writer.commit([], () => this.advance(writer, now), [next, list]);
+  }
+
+  /**
+   * Whether the votes are not yet where they belong, so that losing a machine may cost the quorum (J6). The wait for a
+   * lost slave and its replacement do not count, since they outlast a failover. Nor does a change that cannot be made.
+   */
+  areVotesMoving(writer: MetadataLogWriter, now: Instant): boolean {
+    const [list, before] = writer.lists;
+    const request = this.#request;
+    if (list === undefined || request === undefined) return false;
+    const known = new Set(request.candidates.map(({ voter }) => voter));
+    const isHere = (voter: StoreId): boolean => list.includes(voter) && isPresent(voter, request);
+    for (const voter of this.#newcomers)
+      if (!isHere(voter) || writer.hasConfirmed(voter, 0)) this.#newcomers.delete(voter);
+    if (writer.lists.flat().some((voter) => !known.has(voter))) this.#isReplacing = true;
+    const { next } = before === undefined ? this.#plan(list, request, now) : { next: list };
+    const isPossible = next !== undefined && areMajority([list, next], isHere);
+    const isMoving = isPossible || this.#finishing === writer || this.#newcomers.size > 0;
+    if (!isMoving && list.every((voter) => known.has(voter))) this.#isReplacing = false;
+    return isMoving && !this.#isReplacing;
+  }
+
+  /** The next list of voters, if it differs, and whether an unreachable voter is waited for. */
+  #plan(list: List, request: VoterRequest, now: Instant): { next: List | undefined; isAwaiting: boolean } {
+    this.#noteZones(list, request.candidates);
+    const wanted = this.#wanted(list, request, now);
     // Absent voters are replaced first, since the connected ones may be needed for the change.
     const goneFirst = [...list].sort((a, b) => Number(this.#silent.has(b)) - Number(this.#silent.has(a)));
-    const servers = this.#request.candidates.filter(
-      ({ isServer, voter }) => isServer && wanted.includes(voter),
-    );
+    const servers = request.candidates.filter(({ isServer, voter }) => isServer && wanted.includes(voter));
     const away = servers.filter(({ isAway }) => isAway === true).map(({ voter }) => voter);
     const only = servers.length > 1 ? undefined : this.#own;
     const next = nextList(goneFirst, wanted, { only, away, zones: this.#zones });
-    this.isDone = next === undefined && this.#silent.size === away.length;
-    if (next === undefined || !this.#isConfirmed(writer, [list, next], now)) return;
-    writer.commit([], () => this.advance(writer, now), [next, list]);
+    return { next, isAwaiting: this.#silent.size !== away.length };
   }
 
   #noteZones(list: List, candidates: readonly Candidate[]): void {
@@ -82,7 +114,12 @@ export class VoterChange {
   /** Ends the joint consensus: commits the new list alone, and releases the voters that have left. */
   #finish(writer: MetadataLogWriter, list: List, before: List): void {
     const leaving = before.filter((voter) => !list.includes(voter));
-    writer.commit([], () => leaving.forEach((voter) => writer.release(voter)), [list]);
+    const finished = (): void => {
+      this.#finishing = undefined;
+      for (const voter of leaving) writer.release(voter);
+    };
+    this.#finishing = writer;
+    writer.commit([], finished, [list]);
   }
 
   /**
@@ -106,16 +143,11 @@ export class VoterChange {
   }
 
   /** The target set of voters. An unreachable voter stays in it for a grace period. */
-  #wanted(
-    list: List,
-    { candidates, votersMax, failureTimeoutMs }: VoterRequest,
-    now: Instant,
-  ): readonly StoreId[] {
+  #wanted(list: List, request: VoterRequest, now: Instant): readonly StoreId[] {
+    const { candidates, votersMax, failureTimeoutMs } = request;
     const isCandidate = (voter: StoreId): boolean =>
       candidates.some((candidate) => candidate.voter === voter);
-    const isHere = (voter: StoreId): boolean =>
-      candidates.some((candidate) => candidate.voter === voter && candidate.isAway !== true);
-    const away = [...new Set(list)].filter((voter) => !isHere(voter));
+    const away = [...new Set(list)].filter((voter) => !isPresent(voter, request));
     this.#silent = new Map(away.map((voter) => [voter, this.#silent.get(voter) ?? now]));
     const isAwaited = (voter: StoreId): boolean =>
       !isCandidate(voter) && now < after(this.#silent.get(voter) ?? now, SILENT_TIMEOUTS * failureTimeoutMs);
@@ -123,3 +155,6 @@ export class VoterChange {
     return wantedVoters({ own: this.#own, candidates, now: new Set(list), votersMax, awaited });
   }
 }
+
+const isPresent = (voter: StoreId, { candidates }: VoterRequest): boolean =>
+  candidates.some((candidate) => candidate.voter === voter && candidate.isAway !== true);

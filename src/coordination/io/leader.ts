@@ -75,6 +75,8 @@ export class Leader {
   #runner: CoordinatorRunner | undefined;
   #timer: NodeJS.Timeout | undefined;
   #tickedAt = NEVER;
+  /** What the coordinator was last told of the votes. */
+  #areVotesMoving = false;
   readonly #warning: QuorumWarning;
   readonly #lastContact: LastContact;
 
@@ -328,6 +330,7 @@ export class Leader {
     this.#tickedAt = now();
     const soonMs = this.#leadership.tick(now());
     this.#timer = setTimeout(() => this.#tick(), soonMs);
+    this.#noteVotes();
     this.#noteContact();
     this.#peers.giveSigns();
     this.#options.links().dropSilent();
@@ -373,9 +376,20 @@ export class Leader {
   onServer(link: LinkId, message: FromServer): void {
     this.#peers.onServer(link, message);
     if (message.kind === 'hears' && message.report !== undefined) this.roster.reported(link, message.report);
+    if (message.kind === 'hears' && message.isStopping === true) this.roster.onStopping(link);
     if (message.kind !== 'server-hello') return;
     this.roster.onServer(link, message);
+    this.#noteVotes();
     this.#options.changed();
+  }
+
+  /** Tells the coordinator when votes begin or cease to move, since the cluster is not `healthy` meanwhile. */
+  #noteVotes(): void {
+    const areMoving = this.#leadership.areVotesMoving(now());
+    if (!this.isLeading || areMoving === this.#areVotesMoving) return;
+    this.#areVotesMoving = areMoving;
+    this.#runner?.feed({ kind: 'votes', areMoving });
+    if (areMoving) this.#tickSoon();
   }
 
   #noteAbsent(): void {
@@ -406,6 +420,7 @@ export class Leader {
   follow(view: View, lost: ReadonlySet<Partition>): void {
     this.#leadership.follow(view);
     this.#peers.standbys.follow(view, lost);
+    this.#noteVotes();
     if (this.#leadership.mustResign(now())) this.#tickSoon();
   }
 
@@ -490,6 +505,7 @@ export class Leader {
     this.#keyOf = heartbeatKeys(heartbeatSecret);
     const server = this.#leadership.name;
     const silent = this.#leadership.callers.silentSlaveOf(this.#peers.followedStore);
+    this.#areVotesMoving = false;
     runner.begin({ ...this.#metadata, silent, ...(server && { server }) }, isOther);
     const { view, lost, users } = runner.state;
     this.#leadership.follow(view);
@@ -502,6 +518,7 @@ export class Leader {
     begun();
     runner.feed({ kind: 'declarations', declarations: this.#loader.declarations.all });
     this.#noteAbsent();
+    this.#noteVotes();
     this.#options.changed();
     for (const [link, message] of this.#leadership.registrations)
       runner.feed({ kind: 'message', link, message, source: this.#options.links().machineOf(link) });

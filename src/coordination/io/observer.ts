@@ -79,8 +79,10 @@ export class Observer {
     // Waiting times grow even if nothing changes.
     const waiting = waitingOf(this.#runner.state);
     const coordination = { pid: process.pid, uptimeMs, version: this.#version };
+    const { deadGateways } = this.#leader.roster;
     return {
       ...status,
+      ...(deadGateways.length > 0 && { deadGateways }),
       waiting,
       coordination,
       journal: this.#leader.quorumStatus,

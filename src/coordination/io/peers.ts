@@ -217,6 +217,7 @@ export class Peers {
   }
 
   close(): void {
+    if (this.#options.isGatewayOnly) this.#others.tellAll({ ...this.#sign(), isStopping: true });
     this.#others.close();
   }
 
@@ -230,7 +231,7 @@ export class Peers {
     this.#others.giveSigns();
   }
 
-  #sign(): FromServer {
+  #sign(): FromServer & { readonly kind: 'hears' } {
     const usage = this.#options.usage();
     // Without links this server may be shutting down, so do not read its store, which may be closed.
     const history = this.#others.stores.length === 0 ? undefined : this.#options.history();

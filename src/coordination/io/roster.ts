@@ -9,11 +9,13 @@ import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { machineClock, now } from '../../common/io/clock.ts';
 import { packageVersion } from '../../common/io/version.ts';
 import type { VoterReply, Question } from '../../common/metadata-log/voter.ts';
+import type { DeadGateway } from '../../common/message/admin.ts';
 import type { ServerHello } from '../../common/message/servers.ts';
 import type { Usage, UsageReport } from '../../common/message/usage.ts';
 import type { View } from '../../common/view.ts';
 import { HERE } from '../election/candidates.ts';
 import type { Leadership } from '../election/leadership.ts';
+import { DeadGateways } from '../reporting/dead-gateways.ts';
 import type { Contact, Contacts, ServerContact } from '../reporting/machines.ts';
 import { Usages } from '../reporting/usages.ts';
 import type { LinkId, State } from '../state.ts';
@@ -61,6 +63,7 @@ export class Roster {
   readonly #options: RosterOptions;
   readonly #version = packageVersion();
   readonly #usages = new Usages();
+  readonly #deadGateways = new DeadGateways();
   readonly #seen = new Map<StoreId, Seen>();
   /** The last leadership check that was answered on each link. */
   readonly #replies = new Map<LinkId, Omit<Asked, 'kind'>>();
@@ -79,6 +82,10 @@ export class Roster {
     if (store === this.own) return;
     const links = this.#options.links();
     const address = formatAddress({ host: links.addressOf(link) ?? '', port: peerPort });
+    if (hello.isGatewayOnly === true) {
+      const forClients = { host: hello.advertise ?? links.addressOf(link) ?? '', port: hello.port };
+      this.#deadGateways.onConnected(link, formatAddress(forClients));
+    }
     this.#seen.delete(store);
     const host = this.#hostAt(links.machineOf(link));
     this.#seen.set(store, {
@@ -102,7 +109,16 @@ export class Roster {
     this.#usages.heard(link, report, { now: now(), wall: machineClock.wall() });
   }
 
+  onStopping(link: LinkId): void {
+    this.#deadGateways.onStopping(link);
+  }
+
+  get deadGateways(): readonly DeadGateway[] {
+    return this.#deadGateways.listAt(now());
+  }
+
   closed(link: LinkId): void {
+    this.#deadGateways.onClosed(link, now());
     this.#usages.closed(link);
     this.#replies.delete(link);
   }

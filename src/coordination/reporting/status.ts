@@ -2,7 +2,7 @@
  * The status of the cluster, as computed from the coordination server's state.
  *
  * Everything here is computed on request, and nothing is kept. `healthy` is strict: every partition is served by its
- * owner, and held by exactly the slaves that the target placement names.
+ * owner, and held by exactly the slaves that the target placement names, and the votes of the metadata log are spread.
  */
 import { copyCountOf } from '../../common/failure-domains.ts';
 import type { Partition, SlaveId } from '../../common/ids.ts';
@@ -47,8 +47,11 @@ const MEANING: Readonly<Record<ClusterState, string>> = {
 };
 
 /** The event text for a change of the cluster's health. It describes the situation at the time of the change. */
-export function newsOf({ closed, view }: State, state: ClusterState): string {
-  if (state !== 'healing' || closed.size === 0) return MEANING[state];
+export function newsOf(state: State, health: ClusterState): string {
+  const { closed, view } = state;
+  if (health === 'healing' && state.areVotesMoving && healingPartitions(state) === 0)
+    return 'all data is available; the votes of the metadata log are being spread';
+  if (health !== 'healing' || closed.size === 0) return MEANING[health];
   const why = [...closed.values()].every(({ isPlanned }) => isPlanned)
     ? 'a planned move hands them to other slaves'
     : 'their replicas regroup, since a slave has failed or started';
@@ -65,9 +68,9 @@ export function healthOf(state: State): ClusterState {
     return 'unavailable';
   if (healingPartitions(state) > 0) return 'healing';
   const wanted = wantedReplicas(state);
-  return view.configurations.some((configuration) => present(state, configuration).length < wanted)
-    ? 'degraded'
-    : 'healthy';
+  if (view.configurations.some((configuration) => present(state, configuration).length < wanted))
+    return 'degraded';
+  return state.areVotesMoving ? 'healing' : 'healthy';
 }
 
 /**

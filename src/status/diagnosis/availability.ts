@@ -8,7 +8,7 @@ import { absenceFindings, flappingFindings } from './absences.ts';
 import { type Finding, listed } from './finding.ts';
 import { graceFindings, holdFindings } from './holds.ts';
 import { isOneRedis } from './machines.ts';
-import { nameOf, type Observations, namedReportsOf, quotedEvent } from './observations.ts';
+import { nameOf, type NamedReport, type Observations, namedReportsOf, quotedEvent } from './observations.ts';
 import { STARTING } from './quorum.ts';
 import { wordingOf } from '../text/wording.ts';
 import { safetyText } from '../text/machines-text.ts';
@@ -104,19 +104,31 @@ function withoutWrites({
 }
 
 function replicas(status: Status): readonly Finding[] {
-  const { state, healing, replicas: wanted } = status;
+  const { state, replicas: wanted } = status;
   if (state === 'healthy') return [];
   const warning = { level: 'warning', check: 'replicas' } as const;
   if (state === 'degraded' || lacksSlaves(status)) {
     const text = `some keys have fewer replicas than they should (--replicas ${wanted})`;
-    const advice = 'bring back the machines that are down, sick or full, or add one; stop no other meanwhile';
-    return [{ ...warning, text, advice }];
+    return [{ ...warning, text, advice: shortageAdvice(status) }];
   }
-  const text = isOneRedis(status)
-    ? 'a replica is missing or catching up, or the master is changing'
-    : `${counted(healing.partitions, 'partition is', 'partitions are')} ${changeText(status)}`;
   const advice = 'stop no machine until piazza-client status --watch says healthy';
-  return graceFindings(status) ?? [{ ...warning, text, advice }];
+  return graceFindings(status) ?? [{ ...warning, text: healingText(status), advice }];
+}
+
+const shortageAdvice = (status: Status): string =>
+  namedReportsOf(status).some(isAiling)
+    ? 'bring back the machines that are down, sick or full, or add one; stop no other meanwhile'
+    : `add a ${isOneRedis(status) ? 'machine' : 'slave'}, and stop no other meanwhile`;
+
+const isAiling = ({ isAlive, slave }: NamedReport): boolean =>
+  !isAlive || slave?.space === 'low' || (slave?.sick ?? slave?.damage) !== undefined;
+
+function healingText(status: Status): string {
+  const { partitions } = status.healing;
+  if (partitions === 0) return 'the votes of the metadata log are being spread';
+  return isOneRedis(status)
+    ? 'a replica is missing or catching up, or the master is changing'
+    : `${counted(partitions, 'partition is', 'partitions are')} ${changeText(status)}`;
 }
 
 /**

@@ -11,6 +11,7 @@ import { errorFindings } from './client-errors.ts';
 import { damageFindings } from './damage.ts';
 import { dnsFindings } from './dns.ts';
 import { type Finding, levels } from './finding.ts';
+import { gatewayFindings } from './gateways.ts';
 import { guardFindings } from './guards.ts';
 import { type Headline, headlineOf } from './headline.ts';
 import { indexFindings } from './indexes.ts';
@@ -46,6 +47,7 @@ const withLeader = (networkFindings: FindingsOf): readonly FindingsOf[] => [
   sicknessFindings,
   lossyLinkFindings,
   availabilityFindings,
+  gatewayFindings,
   zoneFindings,
   partitionFindings,
   networkFindings,

@@ -59,7 +59,7 @@ const TEXTS: ReadonlyMap<string, string> = new Map([
   ['founded', 'the first master is chosen'],
   ['fenced', 'writes wait while the master or its replicas change'],
   ['healthy', 'the cluster is healthy: every key has all its replicas'],
-  ['healing', 'the cluster is healing: the master is changing, or a replica is missing'],
+  ['healing', 'the cluster is healing: the master or the voters are changing, or a replica is missing'],
   ['degraded', 'the cluster is degraded: there are too few machines for all replicas'],
   ['unavailable', 'the cluster is unavailable: no live machine has all the data'],
   ['found-again', 'a live machine has all the data again'],

@@ -170,6 +170,25 @@ describe('a ring on one machine', () => {
     expect(readdirSync(dir)).to.deep.equal(['server']);
   });
 
+  it('has doctor note a gateway that was killed, but none that was stopped', async () => {
+    const peerPort = `${await freePort()}`;
+    const at = await start('coordination-server', '--with-slaves', '2', '--peer-port', peerPort);
+    const status = async (): Promise<string> => askOnce(at, 'PIAZZA STATUS');
+    for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
+      const args = ['--gateway-only', 'yes', '--coordination', `127.0.0.1:${peerPort}`, '--port', '0'];
+      const gateway = run('coordination-server', ...args, '--dir', join(dir, signal));
+      const [, port] = / port=(\d+)/.exec(await gateway.line('ready '));
+      await until('it is listed', async () => (await status()).includes('"state":"gateway"'));
+      gateway.signal(signal);
+      await until('it is gone', async () => !(await status()).includes('"state":"gateway"'));
+      await until('healthy', async () => (await status()).includes('"state":"healthy"'));
+      const doctor = run('piazza-client', '--connect', `127.0.0.1:${at.port}`, 'doctor');
+      expect((await doctor.ended).status, doctor.tail).to.equal(0);
+      const noted = doctor.lines.join('\n').match(/(?<=the gateway )\S+(?= died)/g);
+      expect(noted).to.eql(signal === 'SIGKILL' ? [`127.0.0.1:${port}`] : null);
+    }
+  });
+
   it('refuses a gateway that is listed among the servers', async () => {
     const port = `${await freePort()}`;
     const args = ['--gateway-only', 'yes', '--peer-port', port, '--coordination', `127.0.0.1:${port}`];
