@@ -55,8 +55,7 @@ export function destinationIn(args: readonly Buffer[]): Buffer | undefined {
   let found: Buffer | undefined;
   const parser = new ArgumentParser(args, 2);
   while (parser.hasMore) {
-    // As in Redis, the argument after STORE is not skipped, so it may be read as an option, too.
-    if (parser.take('store', 1)) found = args[args.length - parser.remaining];
+    if (parser.take('store', 1)) found = parser.bytes();
     else if (parser.take('limit')) parser.several(2);
     else {
       // The pattern of BY or GET is skipped with its option.
