@@ -64,23 +64,18 @@ const absent = (key: Key): Loan => ({
 export const counterpartOf = (key: Key, { one, other }: DatabaseOrder & { readonly kind: 'swap' }): Key =>
   keyIn(databaseOf(key) === one ? other : one, nameOf(key));
 
-/** A long string whose bytes are fetched when they are read. */
-class DeferredString implements Entry {
-  readonly isCollection = false;
-  readonly expiresAt: number;
-  readonly deferredBytes: number;
-  readonly #miss: () => never;
-
-  constructor(expiresAt: number, deferredBytes: number, miss: () => never) {
-    this.expiresAt = expiresAt;
-    this.deferredBytes = deferredBytes;
-    this.#miss = miss;
-  }
-
-  get value(): Buffer {
-    return this.#miss();
-  }
-}
+/**
+ * A long string whose bytes are fetched when they are read. The getter is the object's own, so that copying the entry
+ * fetches them too.
+ */
+const deferredString = (expiresAt: number, deferredBytes: number, miss: () => never): Entry => ({
+  isCollection: false,
+  expiresAt,
+  deferredBytes,
+  get value() {
+    return miss();
+  },
+});
 
 export class Borrowed {
   readonly pages = new BorrowedPages();
@@ -174,7 +169,7 @@ export class Borrowed {
     if (entry.kind === 'delete') return undefined;
     return deferredBytes === 0
       ? entry
-      : new DeferredString(entry.expiresAt, deferredBytes, () => this.#missString(entry.key));
+      : deferredString(entry.expiresAt, deferredBytes, () => this.#missString(entry.key));
   }
 
   /** A page that no known page leads to does not exist. */
