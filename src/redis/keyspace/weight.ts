@@ -7,10 +7,11 @@
  * weighed as a listpack of its strings ("texts"). The type's remaining overhead per element is added to the weight of
  * the key's record.
  *
- * Every record has a weight above 0, even a record from a later version of Piazza.
+ * The records of rounds weigh nothing: they come and go with commands, and Valkey has no such data. Every other record
+ * has a weight above 0, even a record from a later version of Piazza.
  */
 import { noteWork } from '../../common/memory/drawing.ts';
-import { databaseOf, isHidden, type Key, PAGES } from '../../common/ids.ts';
+import { databaseOf, isHidden, isOfTransaction, type Key, PAGES } from '../../common/ids.ts';
 import type { Entry } from './entry.ts';
 import type { Element } from './packed.ts';
 import { isArrivalRow } from './pages/insertion-order.ts';
@@ -53,6 +54,7 @@ const STREAM_BYTES = 4_300;
 export function weightOf(key: Key, { value, isCollection }: Pick<Entry, 'value' | 'isCollection'>): number {
   if (databaseOf(key) === PAGES)
     return PAGE_BYTES + (heightOf(value) > 0 ? 0 : textsWeight(value, 1, 0, 1).bytes);
+  if (isOfTransaction(key)) return 0;
   return KEY_BYTES + key.length + (isCollection && !isHidden(key) ? collectionWeight(value) : value.length);
 }
 
