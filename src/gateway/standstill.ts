@@ -3,16 +3,21 @@
  * at work. Its clients may have given their commands up meanwhile, and written the same keys at another server.
  *
  *     time between two samples ─ the thread's work in that time ─► the standstill
+ *
+ * It also notices a *long turn*: a shorter or busy time without a look at the sockets, in which some clients may have
+ * given up (E13).
  */
 import type { Clocks } from '../common/clocks/sleep-detector.ts';
+import { GIVEN_UP_MS } from '../redis/frontend/connections/input-end.ts';
 
 export interface StandstillClocks extends Clocks {
   /** Each gives a measure of this thread's work so far, in milliseconds. The one that has risen most counts. */
   readonly work: readonly (() => number)[];
 }
 
-/** An idle thread samples this often in a failure timeout, since its wait for input passes for standing still. */
-export const SAMPLES_PER_TIMEOUT = 4;
+/** An idle thread samples this often, since its wait for input passes for standing still, or for a long turn. */
+export const sampleEveryMs = (failureTimeoutMs: number): number =>
+  Math.min(failureTimeoutMs / 4, 0.6 * GIVEN_UP_MS);
 
 interface Sample {
   readonly monotonic: number;
@@ -26,6 +31,7 @@ export class Standstill {
   readonly #clocks: StandstillClocks;
   readonly #onStandstill: (ms: number) => void;
   #last: Sample;
+  #longTurnEndedAt = -Infinity;
 
   constructor(clocks: StandstillClocks, failureTimeoutMs: number, onStandstill: (ms: number) => void) {
     this.#clocks = clocks;
@@ -36,7 +42,13 @@ export class Standstill {
 
   /** A quick check, for use before input is read or a command is sent on. The wall clock also shows a suspend. */
   check(): void {
-    if (Math.abs(this.#clocks.wall() - this.#last.wall) >= this.failureTimeoutMs) this.sample();
+    const passedMs = Math.abs(this.#clocks.wall() - this.#last.wall);
+    if (passedMs >= Math.min(this.failureTimeoutMs, GIVEN_UP_MS)) this.sample();
+  }
+
+  /** Whether input that has waited through a long turn may still be coming in. Valid after `check`. */
+  get isAfterLongTurn(): boolean {
+    return this.#last.monotonic - this.#longTurnEndedAt < GIVEN_UP_MS;
   }
 
   /** Unlike the wall clock, the uptime tells a suspend from a clock that was set. */
@@ -44,6 +56,7 @@ export class Standstill {
     const last = this.#last;
     const now = (this.#last = this.#read());
     const passedMs = Math.max(now.monotonic - last.monotonic, now.uptime - last.uptime);
+    if (passedMs >= GIVEN_UP_MS) this.#longTurnEndedAt = now.monotonic;
     const workedMs = Math.max(0, ...now.work.map((ms, place) => ms - (last.work[place] ?? ms)));
     if (passedMs - workedMs >= this.failureTimeoutMs) this.#onStandstill(passedMs - workedMs);
   }

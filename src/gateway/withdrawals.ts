@@ -3,7 +3,7 @@ import { unreachable } from '../common/invariant.ts';
 import type { Deque } from '../common/util/deque.ts';
 import { giveUp } from './lane.ts';
 import { forgetReaders } from './readers.ts';
-import type { Forward, State } from './state.ts';
+import type { Forward, LinkName, State } from './state.ts';
 
 export type Withdrawal =
   /** The client's connection has ended, or the client has hung up while it was blocked. Queued commands fail. */
@@ -41,6 +41,12 @@ function onClientGaveUp(state: State, client: number): void {
   sweepClient(state, client);
   for (const { inflight } of state.links.values())
     for (const forward of inflight) forward.isAbandoned ||= forward.client === client;
+}
+
+/** Whether a write that was given up is among the link's last `count` commands. */
+export function hasAbandonedWrite({ links }: State, link: LinkName, count: number): boolean {
+  const inflight = [...(links.get(link)?.inflight ?? [])];
+  return inflight.slice(inflight.length - count).some(({ isAbandoned, write }) => isAbandoned && write);
 }
 
 function sweepClient(state: State, client: number): void {

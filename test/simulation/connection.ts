@@ -55,7 +55,6 @@ export class Connection implements DispatcherConnection {
   readonly inputBytes = 0;
   readonly outputBytes = 0;
   isForReads = false;
-  readonly isClosing = false;
   user: DispatcherConnection['user'];
   readonly isFromServer = true;
   /** How many commands were answered, or will be. */
@@ -105,6 +104,10 @@ export class Connection implements DispatcherConnection {
     this.#world = world;
     this.#heard = heard;
     capturable(this);
+  }
+
+  get isClosing(): boolean {
+    return !this.isOpen;
   }
 
   get isStuck(): boolean {

@@ -23,6 +23,7 @@ import type { LocalSlave } from '../../src/redis/frontend/session/local-slave.ts
 import { ChangeFeed } from '../../src/gateway/change-feed.ts';
 import { CHANGES_GREETING } from '../../src/gateway/change-subscription.ts';
 import { largeLinkOf, batchLinkOf, type LinkName } from '../../src/gateway/state.ts';
+import { hasAbandonedWrite } from '../../src/gateway/withdrawals.ts';
 import {
   checkInvariants,
   COMMANDS_MAX,
@@ -94,6 +95,9 @@ export class GatewayDispatcher {
   busyAt = LONG_AGO;
   /** Called before commands leave for a slave. */
   beforeSend: () => void = () => undefined;
+  /** Set by a port. After a long turn, the commands for a link wait for the end of the turn, as they always do in a server. */
+  longTurns: { isRecent(): boolean; lookForEnds(): void } | undefined;
+  readonly #unsent = new Map<string, { connection?: Connection; parts: Buffer[]; commands: number }>();
   readonly #slaves: ReadonlyMap<SlaveId, SlaveProcess>;
   readonly #name: Place;
   readonly #id: () => string;
@@ -388,6 +392,22 @@ export class GatewayDispatcher {
     if (link?.connection !== undefined) this.#write(link, link.connection, bytes);
   }
 
+  #sendAtTurnEnd(name: LinkName, parts: readonly Buffer[], commands: number): void {
+    const link = this.#links.get(name);
+    const unsent = this.#unsent.get(name) ?? { connection: link?.connection, parts: [], commands: 0 };
+    unsent.parts.push(...parts);
+    unsent.commands += commands;
+    if (this.#unsent.has(name)) return;
+    this.#unsent.set(name, unsent);
+    this.process.in(0.05, () => {
+      this.longTurns.lookForEnds();
+      this.#unsent.delete(name);
+      if (link === undefined || link.connection !== unsent.connection) return;
+      if (hasAbandonedWrite(this.#runner.state, name, unsent.commands)) this.#lose(link);
+      else this.#send(name, Buffer.concat(unsent.parts));
+    });
+  }
+
   #write(link: SlaveLink, connection: Connection, bytes: Buffer): void {
     connection.carry(() => {
       link.slave.process.to(() => {
@@ -454,9 +474,11 @@ export class GatewayDispatcher {
       answer: (effect) => this.#commands.answer(effect),
       notice: ({ raw }) => this.#commands.waits.onNotice(raw),
       'waits-lost': ({ partitions }) => this.#commands.waits.doubt(partitions),
-      send: ({ slave, parts }) => {
+      send: ({ slave, parts, commands }) => {
         this.beforeSend();
-        this.#send(slave, Buffer.concat(parts));
+        if (this.longTurns?.isRecent() || this.#unsent.has(slave))
+          this.#sendAtTurnEnd(slave, parts, commands);
+        else this.#send(slave, Buffer.concat(parts));
       },
       ask: ({ slave, parts }) => this.#send(nameOf(slave, 'reads'), Buffer.concat(parts)),
       drop: ({ slave }) => lose(slave),

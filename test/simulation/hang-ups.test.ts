@@ -12,7 +12,8 @@ describe('clients that send and close, or give up', () => {
       trial.hangGateway();
       trial.hangOwner();
       trial.delayLinks();
-      expect(trial.counts.givenUp).to.be.at.least(2);
+      trial.occupyGateway();
+      expect(trial.counts.givenUp).to.be.at.least(3);
     });
   }
 

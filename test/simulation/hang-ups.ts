@@ -4,7 +4,7 @@
  * Invariants
  *   1. While nothing fails, every command of a client that sends and closes runs. It does so before those of its
  *      next connection, unless that has waited as long as it may.
- *   2. A write that its client has given up at a hung gateway, or behind a hung or cut-off server, overwrites no write that
+ *   2. A write that its client has given up at a hung or busy gateway, or behind a hung or cut-off server, overwrites no write that
  *      the client has made at another gateway since.
  */
 import { invariant } from '../../src/common/invariant.ts';
@@ -53,6 +53,7 @@ export class HangUpTrial {
     this.forget();
     for (let round = 0; round < ROUNDS; round += 1)
       this.#world.pick([() => this.hangGateway(), () => this.hangOwner(), () => this.delayLinks()])();
+    this.occupyGateway();
     for (const { standstills } of this.#ports) this.counts.standstills += standstills;
     return this;
   }
@@ -99,6 +100,29 @@ export class HangUpTrial {
     this.#pass(world.between(GIVEN_UP_MS + 5, 650));
     if (world.chance(70)) wire.close();
     this.#writeElsewhere(port, key, ms);
+  }
+
+  /** The gateway's turn is too short for a standstill. One client gives up in it, and another sends and closes. */
+  occupyGateway(): void {
+    const [key, kept] = [this.#newKey(), this.#newKey()];
+    const owner = this.#ownerOf(key);
+    const port = this.#world.pick(this.#ports.filter(({ gateway }) => gateway !== owner.gateway));
+    const wire = port.connect();
+    this.#pass(5);
+    const { standstills } = port;
+    const ms = this.#world.between(GIVEN_UP_MS + 50, GIVEN_UP_MS + 100);
+    this.cluster.say(`── a gateway is busy for ${ms} ms`);
+    port.gateway.process.pause(ms, false);
+    wire.send(this.#staleWrite(key));
+    port
+      .connect()
+      .send([`SET ${kept} sent`])
+      .close();
+    this.#pass(GIVEN_UP_MS + 5);
+    wire.close();
+    this.#writeElsewhere(port, key, ms);
+    const isKept = port.standstills > standstills || String(this.#ask(port, `GET ${kept}`)) === 'sent';
+    invariant(isKept, 'a write that was sent during a long turn, and not given up, has run');
   }
 
   /** The write waits at a sound gateway for the failover. */

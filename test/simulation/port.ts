@@ -6,7 +6,7 @@
  */
 import type { ClientSocket, SocketEvents } from '../../src/common/io/sockets/socket.ts';
 import type { Reply } from '../../src/common/reply.ts';
-import { SAMPLES_PER_TIMEOUT, Standstill } from '../../src/gateway/standstill.ts';
+import { sampleEveryMs, Standstill } from '../../src/gateway/standstill.ts';
 import { Clients } from '../../src/redis/frontend/connections/io/clients.ts';
 import { respLimits } from '../../src/redis/frontend/connections/io/server.ts';
 import { TickEnd } from '../../src/redis/frontend/connections/io/shared.ts';
@@ -59,9 +59,13 @@ export class Port {
       gateway.dropCommandLinks();
     });
     this.#clients.beforeInput = gateway.beforeSend = () => standstill.check();
+    gateway.longTurns = {
+      isRecent: () => standstill.isAfterLongTurn,
+      lookForEnds: () => this.#clients.connections.forEach((connection) => connection.lookForEnd()),
+    };
     const sample = (): void => {
       standstill.sample();
-      process.in(failureTimeoutMs / SAMPLES_PER_TIMEOUT, sample);
+      process.in(sampleEveryMs(failureTimeoutMs), sample);
     };
     sample();
   }
@@ -86,6 +90,9 @@ export class Wire {
   readonly #unread: (Buffer | 'end')[] = [];
   #isPaused = false;
   #isDestroyed = false;
+  /** When the system has last carried bytes, and when it has got the client's end. */
+  #dataAt = 0;
+  #endAt: number | undefined;
 
   constructor(process: Process) {
     this.#process = process;
@@ -95,6 +102,7 @@ export class Wire {
       isFromServer: true,
       keepsInput: true,
       waitingBytes: 0,
+      silenceBeforeEndMs: () => this.#endAt && Math.max(0, this.#endAt - this.#dataAt),
       open: (events) => void (this.#events = events),
       write: (pieces) => this.#toClient(Buffer.concat(pieces)),
       pause: () => void (this.#isPaused = true),
@@ -123,6 +131,8 @@ export class Wire {
   }
 
   #toServer(piece: Buffer | 'end'): this {
+    const { world } = this.#process;
+    world.in(WIRE_MS, () => (piece === 'end' ? (this.#endAt = world.now) : (this.#dataAt = world.now)));
     this.carry(() => {
       this.#unread.push(piece);
       this.#read();
@@ -139,6 +149,7 @@ export class Wire {
   }
 
   #toClient(bytes: Buffer): void {
+    this.#dataAt = this.#process.world.now;
     this.#process.world.in(WIRE_MS, () => {
       if (this.isClosed) return this.carry(() => this.#onReset());
       this.#scanner.push(bytes);

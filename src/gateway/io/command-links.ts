@@ -12,7 +12,7 @@ import { SlaveConnections } from './slave-connections.ts';
 
 /** The events of a link. They have the same meaning as `ConnectionEvents` in `slave-connections.ts`. */
 export interface LinkEvents {
-  beforeWrite(): void;
+  beforeWrite(link: LinkName, unsent: () => number): void;
   opened(link: LinkName): void;
   /** An empty list means that a long command or reply is making progress, so the slave is not silent. */
   replies(link: LinkName, replies: readonly Buffer[]): void;
@@ -28,7 +28,7 @@ export class CommandLinks {
     const connections = (nameOf: (slave: SlaveId) => LinkName, isBusy: boolean): SlaveConnections =>
       new SlaveConnections(greeting, secret, {
         isBusy,
-        beforeWrite: () => events.beforeWrite(),
+        beforeWrite: (slave, unsent) => events.beforeWrite(nameOf(slave), unsent),
         opened: (slave) => events.opened(nameOf(slave)),
         replies: (slave, replies) => events.replies(nameOf(slave), replies),
         progressed: (slave) => events.replies(nameOf(slave), []),

@@ -1,7 +1,7 @@
 /** Gives `../standstill.ts` this machine's clocks, and its timer. */
 import { machineClocks, runnableClock } from '../../common/io/clock.ts';
 import { busyMs } from '../../common/progress.ts';
-import { SAMPLES_PER_TIMEOUT, Standstill } from '../standstill.ts';
+import { sampleEveryMs, Standstill } from '../standstill.ts';
 
 /** Made for this thread's first gateway, since the clock keeps a file open. */
 let runnableMs: (() => number) | undefined;
@@ -21,6 +21,10 @@ export class StandstillWatch {
     if (!this.#isStopped) this.#standstill.check();
   };
 
+  get isAfterLongTurn(): boolean {
+    return !this.#isStopped && this.#standstill.isAfterLongTurn;
+  }
+
   follow(failureTimeoutMs: number): void {
     if (this.#isStopped || failureTimeoutMs === this.#standstill.failureTimeoutMs) return;
     this.#standstill.sample();
@@ -35,7 +39,7 @@ export class StandstillWatch {
   }
 
   #startTimer(): NodeJS.Timeout {
-    const everyMs = this.#standstill.failureTimeoutMs / SAMPLES_PER_TIMEOUT;
+    const everyMs = sampleEveryMs(this.#standstill.failureTimeoutMs);
     return setInterval(() => this.#standstill.sample(), everyMs).unref();
   }
 }

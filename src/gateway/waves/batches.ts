@@ -11,7 +11,7 @@ import { CommitGroup, type CommitGroupOptions, type GroupWriter } from '../../co
 import { fault, isLostPartition, isUncertain, refusalIn, uncertain } from '../../common/fault.ts';
 import { PART_BYTES_MAX } from '../../common/limits.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
-import { after, type Instant } from '../../common/time.ts';
+import { after, type Instant, later } from '../../common/time.ts';
 import { Deque } from '../../common/util/deque.ts';
 import { doublingPauseMs } from '../../common/util/doubling-pause.ts';
 import { decoded, encoded } from '../../common/wire/layout.ts';
@@ -19,6 +19,7 @@ import { decodeReply } from '../../redis/resp/decoder.ts';
 import { encodeCommand } from '../../redis/resp/writer.ts';
 import { ANSWER, BATCH, type JobResult } from '../../redis/rounds/batches.ts';
 import { CONDUCTING, KEPT_ANSWER_BYTES_MAX } from '../../redis/rounds/records.ts';
+import type { GatewayHost } from '../commands/gateway-host.ts';
 import type { ScatterGatherHost } from '../commands/scatter-gather-runner.ts';
 import { OWN_REQUESTS, PAUSE } from '../state.ts';
 import type { Drafted } from './jobs.ts';
@@ -37,11 +38,16 @@ export interface Submitted {
   end(result: Result): void;
 }
 
+export type BatchesHost = Pick<ScatterGatherHost, 'expect' | 'ask'> & Pick<GatewayHost, 'feed'>;
+
 export interface BatchesOptions extends CommitGroupOptions {
   readonly requestTimeoutMs: number;
 }
 
-/** A job is tried for this many request timeouts, which outlasts a failover of the conductor and one of an owner. */
+/**
+ * From its first obstacle on, a job is tried for this many request timeouts. That outlasts a failover of the conductor
+ * and one of an owner.
+ */
 export const JOB_TIMEOUTS = 3;
 
 /** A batch that is unanswered for this share of the request timeout lets pipelines go through the lanes. */
@@ -66,7 +72,7 @@ const obstructedBy = ({ text }: Failure): Result => ({
 });
 
 export class Batches {
-  readonly #host: Pick<ScatterGatherHost, 'expect' | 'ask'>;
+  readonly #host: BatchesHost;
   readonly #options: BatchesOptions;
   readonly #group: CommitGroup;
   #queue = new Deque<Submitted>();
@@ -83,7 +89,7 @@ export class Batches {
   #isWatching = false;
   #isStopping = false;
 
-  constructor(host: Pick<ScatterGatherHost, 'expect' | 'ask'>, options: BatchesOptions) {
+  constructor(host: BatchesHost, options: BatchesOptions) {
     this.#host = host;
     this.#options = options;
     this.#group = new CommitGroup(options, () => this.#sendNext());
@@ -114,6 +120,15 @@ export class Batches {
     for (const job of all) if (!matches(job)) this.#queue.push(job);
     for (const job of taken) this.#queuedPieces -= job.drafted.job.pieces.length;
     for (const job of taken) this.#end(job, obstructedBy(failure));
+  }
+
+  /** Tells the conductor of the client's job in the unanswered batch. The batch's own link waits for its answer. */
+  recall(client: number): void {
+    const place =
+      this.#flying?.jobs.findIndex((job) => job?.client === client && !job.drafted.job.isRead) ?? -1;
+    if (place === -1) return;
+    const bytes = encodeCommand(['PIAZZA', 'RECALL', `${this.#number}`, `${place}`]);
+    this.#host.feed({ kind: 'tell', partition: CONDUCTING, bytes });
   }
 
   stop(failure: Failure): void {
@@ -192,7 +207,10 @@ export class Batches {
     flying.jobs = flying.jobs.map((one) => (one?.drafted.job.isRead === true ? undefined : one));
     for (const job of reads) if (job !== undefined) this.#end(job, obstructedBy(stalled));
     if (flying.jobs.every((one) => one === undefined)) return this.#land(() => POSTPONED);
-    this.#inquire(after(flying.sentAt, JOB_TIMEOUTS * this.#options.requestTimeoutMs), 0);
+    // However long a busy conductor has had the batch, it has been silent for one request timeout at most.
+    const { clock, requestTimeoutMs } = this.#options;
+    const silentSince = later(flying.sentAt, after(clock.now(), -requestTimeoutMs));
+    this.#inquire(after(silentSince, JOB_TIMEOUTS * requestTimeoutMs), 0);
   }
 
   #inquire(deadline: Instant, pauses: number): void {

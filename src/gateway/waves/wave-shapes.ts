@@ -51,6 +51,6 @@ export function divide(wave: readonly Item[], failure: 'refused' | 'obstructed')
   for (const [place, item] of wave.entries()) {
     if (failure === 'refused') item.waveMax = Math.ceil(wave.length / 2);
     else item.waveMax = laneOf(item) === undefined ? Math.max(1, place) : 1;
-    if (place > 0) item.since = undefined;
+    if (place > 0) item.since = item.obstructedAt = undefined;
   }
 }

@@ -47,6 +47,8 @@ export interface Item {
   wasLost: boolean;
   /** When the command first became a job. The time behind an earlier part of a divided wave does not count. */
   since: Instant | undefined;
+  /** When its job first met an obstacle. The time limit begins here, so that a long job gets a second try, too. */
+  obstructedAt: Instant | undefined;
   /** Whether the command has been behind one that waited for a partition in vain. Its job then waits for none. */
   isBehindOutage: boolean;
 }

@@ -37,7 +37,7 @@ export const CONDUCTING = partition(0);
 
 export interface SealRecord {
   readonly round: string;
-  /** Whether the round has used all keys. */
+  /** Whether the round may change any key, as a flush or a swap does. */
   readonly hasAllKeys: boolean;
   /** The keys that the round has used, besides those of its effects. */
   readonly keys: readonly Key[];

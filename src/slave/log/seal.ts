@@ -9,6 +9,8 @@ import { recordIn, SEAL, SEAL_KEY, type SealRecord } from '../../redis/rounds/re
 /** What keeps commands from keys for the sake of a round. */
 export interface Lock {
   covers(key: Key): boolean;
+  /** Whether the round is known to leave a covered key as it is, so that reads may pass. */
+  spares?(key: Key): boolean;
   /** When a command first had to wait for the lock at this slave. */
   metAt: Instant | undefined;
 }
@@ -21,7 +23,8 @@ export class Seal implements Lock {
   metAt: Instant | undefined = undefined;
   readonly #encoded: Buffer;
   #record: SealRecord | undefined;
-  #keys: KeyMap<true> | undefined;
+  /** Whether the round writes the key, for each key that it has used. */
+  #keys: KeyMap<boolean> | undefined;
 
   constructor(encoded: Buffer) {
     this.#encoded = encoded;
@@ -35,10 +38,18 @@ export class Seal implements Lock {
     if (!isAmongAllKeys(key)) return false;
     return this.record.hasAllKeys || (this.#keys ??= keysOf(this.record)).has(key);
   }
+
+  spares(key: Key): boolean {
+    return !this.record.hasAllKeys && (this.#keys ??= keysOf(this.record)).get(key) === false;
+  }
 }
 
-function keysOf({ keys, effects }: SealRecord): KeyMap<true> {
-  const all = KeyMap.of(keys);
+function keysOf({ keys, effects }: SealRecord): KeyMap<boolean> {
+  const all = new KeyMap<boolean>();
+  for (const key of keys) {
+    noteProgress();
+    all.set(key, false);
+  }
   for (const { key } of effects) {
     noteProgress();
     all.set(key, true);

@@ -11,6 +11,7 @@ import { isAmongAllKeys, type Lock } from '../log/seal.ts';
 export class Hold implements Lock {
   metAt: Instant | undefined = undefined;
   readonly round: string;
+  readonly beganAt: Instant;
   /** The partition's time at the round's first step. */
   readonly time: Time;
   /** How many steps of the round were done. */
@@ -28,8 +29,9 @@ export class Hold implements Lock {
   /** The events of the seal's effects, if anybody needed them when it was made. */
   changes: readonly KeyChange[] | undefined = undefined;
 
-  constructor(round: string, { now, aheadMs }: Time) {
+  constructor(round: string, { now, aheadMs }: Time, beganAt: Instant) {
     this.round = round;
+    this.beganAt = beganAt;
     this.time = { now, aheadMs };
   }
 

@@ -196,7 +196,8 @@ describe("a connection's waves", () => {
 
   it('are not sent to a second conductor when their time is over', () => {
     const { sent, gateway, client, land, clock } = gatewayOf();
-    client.say('MSET a 1 b 2');
+    client.say('DEL a b');
+    land(OBSTRUCTED);
     clock.advance(9_000);
     gateway.answer({ request: sent.pop().request, raw: unknown('slave-silent') });
     expect(land([]), 'the inquiry').to.equal('batch');
@@ -210,9 +211,10 @@ describe("a connection's waves", () => {
     const { number, answer } = recordIn(ANSWER_RECORD, keptOf(answerKeyOf('g'), record));
     expect([number, answer.length]).to.deep.equal([1, 0]);
     client.say('MSET a 1 b 2');
-    clock.advance(9_000);
-    for (const raw of [unknown('slave-silent'), encodeReply(answer, 2)])
+    for (const raw of [unknown('slave-silent'), encodeReply(answer, 2)]) {
+      clock.advance(6_000);
       gateway.answer({ request: sent.pop().request, raw });
+    }
     expect(sent).to.deep.equal([]);
     expect(client.heard().join()).to.match(/^-UNCERTAIN/);
   });

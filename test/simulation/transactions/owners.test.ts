@@ -162,6 +162,31 @@ describe('a seal', () => {
     expect([script.wait(), write.wait()]).to.deep.equal([1, 'OK']);
   });
 
+  it('keeps a read from a key that it has only read, once that has expired', () => {
+    const scene = new Scene();
+    scene.say('SET', scene.b, 1, 'PX', 120);
+    const run = scene.hold('run', scene.a);
+    const script = scene.send(1, ['EVAL', NEXT, 2, scene.b, scene.a]);
+    scene.dropHold(scene.b);
+    const read = scene.send(0, ['GET', scene.b]);
+    expect(isAnswered(read)).to.equal(false);
+    run.release();
+    expect([script.wait(), read.wait()]).to.deep.equal([2, null]);
+  });
+
+  it('weighs nothing against maxmemory, nor does the answer to its batch', () => {
+    const scene = new Scene();
+    const { a, b, ring } = scene;
+    const keys = [a, b, scene.besideLedger].flatMap((key) => [1, 2, 3, 4].map((at) => `{${key}}${at}`));
+    const value = 'v'.repeat(5_000);
+    ring.cluster.coordination.order({ kind: 'maxmemory', change: { bytes: 140_000, policy: 'allkeys-lru' } });
+    for (const key of keys) scene.say('SET', key, value);
+    expect(scene.say('MSET', ...keys.flatMap((key) => [key, value]))).to.equal('OK');
+    expect(scene.send(0, ['INCR', a], ...keys.map((key) => ['GET', key])).wait()).to.equal(value);
+    ring.pass(500);
+    expect(scene.say('EXISTS', ...keys)).to.equal(keys.length);
+  });
+
   it('counts only when it is committed', () => {
     const scene = new Scene();
     const commits = scene.holdCommits(scene.ring.partitionOf(scene.b));

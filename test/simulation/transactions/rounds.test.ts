@@ -3,12 +3,16 @@ import { expect } from 'chai';
 
 import { decoded } from '../../../src/common/wire/layout.ts';
 import { usersFrom } from '../../../src/redis/acl/users.ts';
+import { GIVEN_UP_MS } from '../../../src/redis/frontend/connections/input-end.ts';
 import { BATCH } from '../../../src/redis/rounds/batches.ts';
 import { CONDUCTING } from '../../../src/redis/rounds/records.ts';
+import { ROUND_MESSAGE } from '../../../src/redis/rounds/steps.ts';
+import type { PeerMessage } from '../../../src/slave/peers/messages.ts';
+import { Port, type Wire } from '../port.ts';
 import { errorIn, multi } from './clients.ts';
 import { type Held, heldCommands, heldMessages } from './held.ts';
 import { awaitNoLocks, increment, increments, isAnswered, NEXT, valuesIn } from './scene-commands.ts';
-import { Scene } from './scene.ts';
+import { type Call, Scene } from './scene.ts';
 
 const READ_BOTH = "return {redis.call('GET', KEYS[1]), redis.call('GET', KEYS[2])}";
 
@@ -20,6 +24,33 @@ function restartConductor({ ring }: Scene): void {
   cluster.crashSlave(conductor);
   ring.pass(1_000);
   cluster.startSlave(conductor);
+}
+
+function hasPieces(message: PeerMessage): boolean {
+  const round = message.kind === 'round' ? decoded(ROUND_MESSAGE, message.bytes) : undefined;
+  return (
+    round?.kind === 'steps' &&
+    round.steps.some(({ order }) => order.kind === 'run' && order.pieces.length > 0)
+  );
+}
+
+const abandonedIn = ({ ring }: Scene): number =>
+  ring.conductor.commands.rounds.conductor.meter.usage.abandoned;
+
+/** A script at the first gateway that follows a chain of undeclared keys at the owner of `b`. Each takes 50 ms, until `end`. */
+function longScript(scene: Scene): { readonly call: Call; readonly end: () => void } {
+  const { ring, a, b } = scene;
+  const { peers } = ring.cluster;
+  const send = peers.send.bind(peers);
+  let delayMs = 50;
+  peers.send = (from, to, message) =>
+    delayMs > 0 && message.kind === 'round' && from === scene.ownerOf(b)
+      ? ring.world.in(delayMs, () => send(from, to, message))
+      : send(from, to, message);
+  const script = "for at = 1, 300 do redis.call('GET', ARGV[1] .. math.random(1e9)) end return 'done'";
+  const call = scene.send(0, ['EVAL', script, 2, `{${a}}long`, `{${b}}long`, `{${b}}`]);
+  ring.pass(600);
+  return { call, end: () => void (delayMs = 0) };
 }
 
 describe('a wave', () => {
@@ -160,7 +191,136 @@ describe('a batch', () => {
     });
 });
 
+describe('a job that is given up', () => {
+  const pipeline = ({ a, b }: Scene) => [`SET {${a}}x old`, `SET {${b}}y old`];
+
+  /** The client gives up at the second gateway, and writes again at the first. */
+  function giveUp(scene: Scene, leave = (wire: Wire): void => wire.close()): void {
+    const { ring } = scene;
+    const wire = new Port(ring.gateways[1], ring.cluster.settings.failureTimeoutMs, 16).connect();
+    wire.send(pipeline(scene));
+    ring.pass(GIVEN_UP_MS + 10);
+    leave(wire);
+    ring.pass(10);
+  }
+
+  function expectNotRun(scene: Scene, goOn: () => void): void {
+    const [x, y] = [`{${scene.a}}x`, `{${scene.b}}y`];
+    expect(scene.say('SET', x, 'new')).to.equal('OK');
+    goOn();
+    scene.ring.pass(1_000);
+    expect(scene.say('MGET', x, y)).to.deep.equal(['new', null]);
+  }
+
+  it('does not run when the long round before it has ended', () => {
+    const scene = new Scene();
+    const long = longScript(scene);
+    giveUp(scene);
+    expectNotRun(scene, long.end);
+    expect([long.call.wait(), abandonedIn(scene)]).to.deep.equal(['done', 0]);
+  });
+
+  it('does not run if its gateway has died', () => {
+    const scene = new Scene();
+    const long = longScript(scene);
+    giveUp(scene, () => scene.ring.cluster.crashServer(scene.ring.cluster.servers[1]));
+    expectNotRun(scene, long.end);
+  });
+
+  it('is not decided if its last step was late at an owner', () => {
+    const scene = new Scene();
+    const { ring } = scene;
+    const long = longScript(scene);
+    const wire = new Port(ring.gateways[1], ring.cluster.settings.failureTimeoutMs, 16).connect();
+    wire.send(pipeline(scene));
+    ring.pass(GIVEN_UP_MS + 10);
+    const run = heldMessages(
+      ring.cluster,
+      (message, _, to) => to === scene.ownerOf(scene.a).id && hasPieces(message),
+    );
+    long.end();
+    ring.passUntil('the last step is sent', () => (run.hasAny ? [] : ['no step']));
+    ring.pass(20);
+    wire.close();
+    ring.pass(10);
+    expectNotRun(scene, () => run.release());
+  });
+
+  it('runs if its client wants no replies', () => {
+    const scene = new Scene();
+    const { ring, a, b } = scene;
+    const long = longScript(scene);
+    const wire = new Port(ring.gateways[1], ring.cluster.settings.failureTimeoutMs, 16).connect();
+    wire.send(['CLIENT REPLY OFF', `INCR {${a}}hits`, `INCR {${b}}hits`]);
+    ring.pass(2 * GIVEN_UP_MS);
+    wire.close();
+    ring.pass(100);
+    long.end();
+    ring.pass(1_000);
+    expect(scene.say('MGET', `{${a}}hits`, `{${b}}hits`)).to.deep.equal(['1', '1']);
+  });
+});
+
+describe('a long round', () => {
+  it('outlasts a short pause of an owner, and so do those that wait for it', () => {
+    const scene = new Scene();
+    const long = longScript(scene);
+    const others = [increment(scene), increment(scene)];
+    scene.ring.pass(10_000);
+    scene.ownerOf(scene.b).process.pause(400, false);
+    scene.ring.pass(1_000);
+    long.end();
+    expect([long.call.wait(), abandonedIn(scene)]).to.deep.equal(['done', 0]);
+    expect(others.map((call) => call.wait()[0])).to.have.members([1, 2]);
+  });
+
+  it('keeps its holds while the messages of its conductor are late', () => {
+    const scene = new Scene();
+    const long = longScript(scene);
+    scene.ring.pass(2_000);
+    const late = scene.hold('lend', scene.b);
+    scene.ring.pass(1_500);
+    late.release();
+    long.end();
+    expect([long.call.wait(), abandonedIn(scene)]).to.deep.equal(['done', 0]);
+  });
+
+  it('is tried again after an obstacle, however long it has run', () => {
+    const scene = new Scene();
+    const long = longScript(scene);
+    scene.ring.pass(10_000);
+    scene.dropHold(scene.b);
+    long.end();
+    expect([long.call.wait(), abandonedIn(scene)]).to.deep.equal(['done', 1]);
+  });
+
+  it('waits no longer for an owner that has been replaced', () => {
+    const scene = new Scene();
+    const { ring } = scene;
+    longScript(scene);
+    ring.pass(8_000);
+    const owner = scene.ownerOf(scene.b);
+    owner.process.pause(7_000, false);
+    ring.pass(3_000);
+    expect([scene.ownerOf(scene.b) === owner, abandonedIn(scene) > 0]).to.deep.equal([false, true]);
+  });
+});
+
 describe('a tangled job', () => {
+  it('changes the time to live of a long string', () => {
+    const scene = new Scene();
+    const { a, b } = scene;
+    const value = 'v'.repeat(4_097);
+    scene.say('SET', b, value);
+    const beside = (...command) => scene.send(0, ['EVAL', NEXT, 2, a, a], command).wait();
+    expect([beside('EXPIRE', b, 600), beside('PERSIST', b)]).to.deep.equal([1, 1]);
+    expect([beside('GETEX', b, 'EX', 900), beside('GET', b), beside('TTL', b)]).to.deep.equal([
+      value,
+      value,
+      900,
+    ]);
+  });
+
   it('finds a watched key changed by an earlier job of its round', () => {
     const scene = new Scene();
     const run = scene.hold('run', scene.a);
@@ -305,6 +465,51 @@ describe('a round that only reads', () => {
     const move = scene.send(0, ['DEL', a], ['SET', b, 1]);
     cut.release();
     expect([count.wait(), move.wait()]).to.deep.equal([1, 'OK']);
+  });
+});
+
+describe('a round that counts all keys and writes', () => {
+  it('begins anew if the hold of a partition that it does not write has not stood', () => {
+    const scene = new Scene();
+    const { a, b, besideLedger } = scene;
+    const cut = scene.hold('cut', b);
+    const call = scene.send(1, ...multi(['DBSIZE'], ['SET', besideLedger, 1]));
+    scene.dropHold(a);
+    for (const key of [a, b]) scene.send(0, ['SET', key, 1]);
+    cut.release();
+    expect(call.wait()).to.deep.equal([2, 'OK']);
+  });
+
+  it('leaves other keys available, and those that it only reads readable, while partition 0 is lost', () => {
+    const scene = new Scene();
+    const { a, b, ring } = scene;
+    const lost = ring.membersOf(scene.besideLedger);
+    const kept = [a, b].find((key) => !lost.includes(scene.ownerOf(key)));
+    const [read, other] = [`{${kept}}read`, `{${kept}}other`];
+    scene.say('MSET', read, 'r', other, 'o');
+    scene.hold('header', kept);
+    expect(scene.send(0, ...multi(['DBSIZE'], ['GET', read], ['MSET', a, 1, b, 1])).wait()).to.deep.equal([
+      2,
+      'r',
+      'OK',
+    ]);
+    for (const slave of lost) ring.cluster.crashSlave(slave);
+    ring.pass(5_000);
+    expect([scene.say('GET', other), scene.say('GET', read)]).to.deep.equal(['o', 'r']);
+    expect(scene.send(0, ['SET', other, 'new'], ['GET', read]).replies).to.deep.equal(['OK', 'r']);
+    for (const command of [
+      ['GET', kept],
+      ['SET', read, 'new'],
+    ])
+      expect(errorIn(scene.say(...command))).to.match(/a key is (sealed|held)/);
+  });
+
+  it('seals no partition that it has only counted', () => {
+    const scene = new Scene();
+    for (const key of [scene.a, scene.b]) scene.hold('header', key);
+    expect(scene.send(0, ...multi(['DBSIZE'], ['SET', scene.a, 1])).wait()).to.deep.equal([0, 'OK']);
+    const sealed = scene.ring.locks.flatMap((lock) => /^seal of partition (\d+)/.exec(lock)?.[1] ?? []);
+    expect([...new Set(sealed)]).to.deep.equal([`${scene.ring.partitionOf(scene.a)}`]);
   });
 });
 

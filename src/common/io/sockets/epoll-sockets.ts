@@ -143,6 +143,10 @@ class EpollSocket implements PlainSocket, Watched {
     this.localAddress = localAddress ?? epoll.system.localAddressOf(file);
   }
 
+  silenceBeforeEndMs(): number | undefined {
+    return this.#isClosed ? undefined : this.#epoll.system.silenceBeforeEndMs(this.file);
+  }
+
   open(events: SocketEvents): void {
     this.#events = events;
     this.#wanted = this.#isPaused ? 0 : INPUT;

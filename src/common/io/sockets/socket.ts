@@ -47,6 +47,11 @@ export interface ClientSocket {
   readonly waitingBytes: number;
   /** Whether the bytes that have arrived may be kept without a copy. */
   readonly keepsInput: boolean;
+  /**
+   * For how long the connection was silent before the peer ended it, even if that end has not been read yet. Undefined
+   * if the peer has not ended it, or if the system cannot tell.
+   */
+  silenceBeforeEndMs?(): number | undefined;
   /** Starts reading. To be called once. */
   open(events: SocketEvents): void;
   /** The pieces must not be changed afterwards. */

@@ -58,6 +58,14 @@ const KEEP_ALIVE_QUESTIONS = [6, 6] as const;
 const QUESTIONS = 3;
 const UV_POLL = 8;
 
+/**
+ * The option TCP_INFO, and the offsets in `struct tcp_info` of the state, and of the milliseconds since data was last
+ * sent, since data was last received, and since an acknowledgement was last received. A FIN counts only as the last.
+ */
+const TCP_INFO = [6, 11] as const;
+const INFO = { state: 0, lastDataSent: 44, lastDataReceived: 52, lastAckReceived: 56, bytes: 60 };
+const CLOSE_WAIT = 8;
+
 /** The size of `struct sockaddr_in6`, which is larger than its IPv4 counterpart. */
 const ADDRESS_BYTES = 28;
 const IPV6 = 10;
@@ -95,6 +103,7 @@ export class SystemCalls {
   readonly #control: Call;
   readonly #copyFile: Call;
   readonly #eventFile: Call;
+  readonly #getOption: Call;
   readonly #localAddress: Call;
   readonly #receive: Call;
   readonly #send: Call;
@@ -125,6 +134,7 @@ export class SystemCalls {
     this.#control = find('int epoll_ctl(int, int, int, void *)');
     this.#copyFile = find('int fcntl(int, int, int)');
     this.#eventFile = find('int eventfd(uint, int)');
+    this.#getOption = find('int getsockopt(int, int, int, void *, void *)');
     this.#localAddress = find('int getsockname(int, void *, void *)');
     this.#receive = find('long recv(int, void *, size_t, int)');
     this.#send = find('long send(int, void *, size_t, int)');
@@ -262,6 +272,18 @@ export class SystemCalls {
     return this.#moved(
       this.#send(file, bytes, bytes.length, moreFollows ? NO_SIGNAL | MORE_FOLLOWS : NO_SIGNAL),
     );
+  }
+
+  /** See `ClientSocket`. */
+  silenceBeforeEndMs(file: number): number | undefined {
+    const info = Buffer.alloc(INFO.bytes);
+    const isKnown = this.#getOption(file, ...TCP_INFO, info, new Int32Array([info.length])) === 0;
+    if (!isKnown || info[INFO.state] !== CLOSE_WAIT) return undefined;
+    const sinceDataMs = Math.min(
+      info.readUInt32LE(INFO.lastDataSent),
+      info.readUInt32LE(INFO.lastDataReceived),
+    );
+    return Math.max(0, sinceDataMs - info.readUInt32LE(INFO.lastAckReceived));
   }
 
   /** The name of the error with which the last call has failed. */

@@ -35,7 +35,13 @@ interface Client extends PolledClient {
   readonly isBlocked: boolean;
   readonly inputBytes: number;
   readonly user: object | undefined;
+  /** False if the client wants no reply to its last command. It then waits for nothing, and so never gives up. */
+  readonly wantsReply: boolean;
   giveUp(): void;
+}
+
+interface Socket {
+  silenceBeforeEndMs?(): number | undefined;
 }
 
 interface InputEndDeps {
@@ -47,14 +53,16 @@ export class InputEnd {
   /** Whether the client has ended its side of the connection. */
   isOver = false;
   readonly #client: Client;
+  readonly #socket: Socket;
   readonly #deps: InputEndDeps;
   #progressAt = LONG_AGO;
   #idleMsAtProgress = 0;
   /** Whether the connection has had no command but its login, and there were departures whenever input has come. */
   #mayWait = true;
 
-  constructor(client: Client, deps: InputEndDeps) {
+  constructor(client: Client, socket: Socket, deps: InputEndDeps) {
     this.#client = client;
+    this.#socket = socket;
     this.#deps = deps;
   }
 
@@ -91,13 +99,32 @@ export class InputEnd {
     if (this.isOver) return;
     this.isOver = true;
     const client = this.#client;
-    const { clock, departures } = this.#deps;
-    const hasWaited = clock.now() - this.#progressAt >= GIVEN_UP_MS;
-    const hasGivenUp = hasWaited && clock.idleMs() - this.#idleMsAtProgress >= IDLE_MS_MIN;
-    if (hasWaited) client.giveUp();
-    if (!hasGivenUp && this.#holdsOthers(isStalled)) departures.add(client);
+    const verdict = this.#verdict();
+    const hasGivenUp = verdict === 'yes';
+    if (verdict !== 'no') client.giveUp();
+    if (!hasGivenUp && this.#holdsOthers(isStalled)) this.#deps.departures.add(client);
     if (dismiss !== undefined) dismiss(true);
     else if (!isStalled || client.isClosing || hasGivenUp) client.closeAfterReplies();
+  }
+
+  /** Whether the client that has hung up has given up. A thread that was busy meanwhile must ask the system. */
+  #verdict(): 'yes' | 'no' | 'perhaps' {
+    const { clock } = this.#deps;
+    if (!this.#client.wantsReply) return 'no';
+    const isLate = clock.now() - this.#progressAt >= GIVEN_UP_MS;
+    if (isLate && clock.idleMs() - this.#idleMsAtProgress >= IDLE_MS_MIN) return 'yes';
+    const silenceMs = this.#silenceMs();
+    if (silenceMs === undefined) return isLate ? 'perhaps' : 'no';
+    return silenceMs >= GIVEN_UP_MS ? 'yes' : 'no';
+  }
+
+  #silenceMs(): number | undefined {
+    return this.#client.pending > 0 ? this.#socket.silenceBeforeEndMs?.() : undefined;
+  }
+
+  /** Whether the client has given up, although the end of its input has not been read yet. */
+  get isOverUnread(): boolean {
+    return !this.isOver && this.#client.wantsReply && (this.#silenceMs() ?? 0) >= GIVEN_UP_MS;
   }
 
   /** Whether a new connection could overtake the client's commands. One that has not logged in delays nobody. */

@@ -14,6 +14,7 @@ import { REPLY_BYTES_MAX } from '../../../redis/resp/scanner.ts';
 import type { KeyUse, Order, TangledWork } from '../../../redis/rounds/steps.ts';
 import type { TakenJob } from './jobs.ts';
 import { Setback } from './owners.ts';
+import { RECALLED } from './recalls.ts';
 import { PlainJobs } from './plain-jobs.ts';
 import type { Results, RoundContext } from './round-context.ts';
 import { TangledJobs } from './tangled-jobs.ts';
@@ -35,7 +36,8 @@ export const NOTHING_DONE: Attempt = {
 const loggedTooLarge = fault('LIMIT', 'the replies to writes over several partitions have at most 128 MiB');
 
 /** @throws Setback, and then the round must be abandoned. */
-export function* attempt(context: RoundContext, jobs: readonly TakenJob[]): Task<Attempt> {
+export function* attempt(context: RoundContext, open: readonly TakenJob[]): Task<Attempt> {
+  const jobs = withoutRecalled(open);
   if (jobs.length === 0) return NOTHING_DONE;
   const results: Results = { results: new Map(), changes: [], messages: [] };
   const others = jobs.filter(({ job }) => job.form !== 'plain');
@@ -45,15 +47,29 @@ export function* attempt(context: RoundContext, jobs: readonly TakenJob[]): Task
     if (tangled !== undefined) yield* tangled.run(others);
     const plain = new PlainJobs(
       context,
-      jobs.filter(({ job }) => job.form === 'plain'),
+      // The tangled jobs may have taken long.
+      withoutRecalled(jobs.filter(({ job }) => job.form === 'plain')),
     );
     const sealed = yield* end(context, { tangled, plain, results });
     checkSizes(results);
+    checkRecalls(results);
     return { sealed, undo, ...results };
   } catch (error) {
     undo();
     throw error;
   }
+}
+
+/** Gives the recalled jobs their result, and returns the others. */
+function withoutRecalled(jobs: readonly TakenJob[]): readonly TakenJob[] {
+  for (const job of jobs) if (job.isRecalled()) job.result = RECALLED;
+  return jobs.filter(({ result }) => result === undefined);
+}
+
+/** Once all seals are committed, later writes wait for the round. One that came before may have passed it. */
+function checkRecalls({ results }: Results): void {
+  for (const [job, { kind }] of results)
+    if (kind === 'done' && job.isRecalled()) throw new Setback({ kind: 'voided' });
 }
 
 interface Work {
@@ -70,18 +86,22 @@ function* end(context: RoundContext, { tangled, plain, results }: Work): Task<re
   const { owners, round } = context;
   const written: ReadonlyMap<Partition, TangledWork> =
     tangled === undefined ? new Map() : yield* tangled.handOver();
-  const isSealed = written.size > 0 || plain.mayWrite;
+  const mayWrite = written.size > 0 || plain.mayWrite;
   const orders = new Map<Partition, Order>();
-  const held = isSealed ? round.steps.keys() : (tangled?.unsettled ?? []);
+  const sealed: Partition[] = [];
+  const held = mayWrite ? round.steps.keys() : (tangled?.unsettled ?? []);
   for (const partition of new Set([...held, ...written.keys(), ...plain.pieces.keys()])) {
-    const uses = isSealed ? usesIn(tangled, partition) : [];
+    const uses = mayWrite ? usesIn(tangled, partition) : [];
     const pieces = plain.pieces.get(partition) ?? [];
+    // While all keys are held, this step takes no new lock. So a partition that was only counted just confirms its hold.
+    const isNamed = written.has(partition) || pieces.length + uses.length > 0;
+    const isSealed = mayWrite && (isNamed || tangled?.holdsAllKeys !== true);
     orders.set(partition, { kind: 'run', isSealed, tangled: written.get(partition), uses, pieces });
+    if (isSealed) sealed.push(partition);
   }
   plain.gather(yield* owners.ask(round, orders, plain.bytes + (tangled?.writtenBytes ?? 0)), results);
-  if (isSealed) return [...orders.keys()];
-  yield* confirm(context, tangled);
-  return [];
+  if (!mayWrite) yield* confirm(context, tangled);
+  return sealed;
 }
 
 /** Ends a round that has only read: every owner says that its hold has lasted. */

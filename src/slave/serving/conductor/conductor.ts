@@ -18,19 +18,28 @@ import { runTask, type Task, until } from '../../../common/task.ts';
 import { type Instant, LONG_AGO } from '../../../common/time.ts';
 import type { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import type { Ticket } from '../../../redis/resp/reply-queue.ts';
-import type { JobResult } from '../../../redis/rounds/batches.ts';
+import { type JobResult, malformed } from '../../../redis/rounds/batches.ts';
 import { CONDUCTING } from '../../../redis/rounds/records.ts';
 import type { PlacedOutcome } from '../../../redis/rounds/steps.ts';
 import { isOpen } from '../../replication/replica.ts';
 import { partitionWrite } from '../../request.ts';
 import type { State } from '../../state.ts';
 import type { DataCommands, DataHost } from '../commands/data-commands.ts';
+import { numberIn } from '../commands/greeting.ts';
 import { Client, nobody } from '../links/client.ts';
 import { type Attempt, attempt, NOTHING_DONE } from './attempt.ts';
-import { answerOf, isLogged, recall, writeDecision } from './decision.ts';
-import { batchOf, interleaved, type TakenBatch, type TakenJob, type UserNamed } from './jobs.ts';
+import { admit, answerOf, isLogged, writeDecision } from './decision.ts';
+import {
+  type BatchLink,
+  batchOf,
+  interleaved,
+  type TakenBatch,
+  type TakenJob,
+  type UserNamed,
+} from './jobs.ts';
 import { type Ledger, Owners, type OwnersDeps, type Round, Setback } from './owners.ts';
 import { type PauseRequest, Pauses } from './pauses.ts';
+import { leadOf, Recalls } from './recalls.ts';
 import { RoundMeter } from './round-meter.ts';
 import { settle } from './setbacks.ts';
 
@@ -58,6 +67,7 @@ export class Conductor {
   readonly #deps: ConductorDeps;
   readonly #state: State;
   readonly #owners: Owners;
+  readonly #recalls = new Recalls();
   /** The batches for the next round, by gateway. */
   #queued = new Map<string, TakenBatch>();
   #round: Round | undefined;
@@ -89,15 +99,23 @@ export class Conductor {
   }
 
   /** Handles `PIAZZA BATCH`, given its arguments. */
-  take(client: Client, parts: readonly Buffer[]): void {
-    const batch =
-      this.#epoch === undefined ? notConducting : batchOf(this.#state, client, parts, this.#deps.userNamed);
+  take(client: BatchLink, parts: readonly Buffer[]): void {
+    const known = { userNamed: this.#deps.userNamed, recalls: this.#recalls };
+    const batch = this.#epoch === undefined ? notConducting : batchOf(this.#state, client, parts, known);
     if (batch instanceof Failure) return client.connection.reply(batch);
     const other = this.#queued.get(batch.gateway);
-    const isLate = other !== undefined && (other.start - batch.start || other.number - batch.number) > 0;
+    const isLate = other !== undefined && leadOf(other, batch) > 0;
     (isLate ? batch : other)?.ticket.answer(replaced);
     if (!isLate) this.#queued.set(batch.gateway, batch);
     this.#wake();
+  }
+
+  /** Handles `PIAZZA RECALL`, given its arguments. */
+  recall({ order }: Client, args: readonly Buffer[]): Reply {
+    const [number, place] = args.map(numberIn);
+    if (order === undefined || number === undefined || place === undefined) return malformed;
+    this.#recalls.note({ gateway: order.sender.writer, start: order.sender.start, number }, place);
+    return OK;
   }
 
   hear(outcomes: readonly PlacedOutcome[]): void {
@@ -138,7 +156,7 @@ export class Conductor {
       else if (batches.length > 0)
         yield* this.#conduct(
           epoch,
-          batches.filter((batch) => recall(this.#state, batch)),
+          batches.filter((batch) => admit(this.#state, batch)),
         );
       this.meter.end();
       if (!this.pauses.isWanted) continue;

@@ -37,7 +37,7 @@ export const answerOf = (batch: TakenBatch): Buffer =>
   ));
 
 /** Takes the jobs from a batch that has run before. Answers it, and returns false, if it must not go into a round. */
-export function recall(state: State, batch: TakenBatch): boolean {
+export function admit(state: State, batch: TakenBatch): boolean {
   const found = isLogged(batch) ? latestAt(state, answerKeyOf(batch.gateway)) : undefined;
   if (found === undefined) return true;
   const known = found instanceof Failure ? undefined : recordIn(ANSWER_RECORD, found);

@@ -6,6 +6,7 @@ import { joined } from '../../../common/util/slices.ts';
 import { decoded } from '../../../common/wire/layout.ts';
 import { OWN_CLIENT } from '../../../redis/acl/user.ts';
 import type { Part } from '../../../redis/commands/part.ts';
+import type { Answering } from '../../../redis/frontend/session/local-slave.ts';
 import type { User } from '../../../redis/keyspace/rights.ts';
 import type { Ticket } from '../../../redis/resp/reply-queue.ts';
 import {
@@ -19,13 +20,13 @@ import {
 import type { State } from '../../state.ts';
 import type { Client } from '../links/client.ts';
 import { spelledOut } from '../transactions/transactions.ts';
+import type { BatchName, Recalls } from './recalls.ts';
 
 export type UserNamed = (name: string) => Client['connection']['user'];
 
-export interface TakenBatch {
-  readonly gateway: string;
-  readonly start: number;
-  readonly number: number;
+export type BatchLink = Client<Answering & { readonly isClosing: boolean }>;
+
+export interface TakenBatch extends BatchName {
   readonly ticket: Ticket;
   jobs: readonly TakenJob[];
   /** The encoded answer, once it is known. */
@@ -46,15 +47,17 @@ export interface TakenJob {
   /** Why a partition takes no more data from this job. */
   refusalToGrow: Failure | undefined;
   result: JobResult | undefined;
+  /** Whether the job may write, and its client has given it up or has lost its gateway. */
+  readonly isRecalled: () => boolean;
 }
 
 const nobodyKnown = new Failure('NOPERM there is no such user any more');
 
 export function batchOf(
   state: State,
-  client: Client,
+  client: BatchLink,
   parts: readonly Buffer[],
-  userNamed: UserNamed,
+  { userNamed, recalls }: { readonly userNamed: UserNamed; readonly recalls: Recalls },
 ): TakenBatch | Failure {
   const batch = decoded(BATCH, parts.length > 1 ? joined(parts) : (parts[0] ?? EMPTY));
   const partitions = state.view?.settings.partitions ?? 1;
@@ -62,7 +65,8 @@ export function batchOf(
   const isSound = batch?.jobs.every((job) => isWellFormed(job, partitions)) === true;
   if (!isSound || partitions === 1 || order === undefined || connection.isForReads === true) return malformed;
   const { writer: gateway, start } = order.sender;
-  const jobs = batch.jobs.map((job): TakenJob => {
+  const name = { gateway, start, number: batch.number };
+  const jobs = batch.jobs.map((job, place): TakenJob => {
     const user = job.form === 'tangled' ? userOf(client, job.name, userNamed) : undefined;
     const commands = job.form === 'tangled' ? job.pieces.map(commandOfPiece) : [];
     const failure = user instanceof Failure ? user : commands.find((one) => one instanceof Failure);
@@ -76,9 +80,10 @@ export function batchOf(
       voided: new Map(),
       refusalToGrow: undefined,
       result: failure && { kind: 'refused', error: failure.text },
+      isRecalled: () => !job.isRead && (connection.isClosing || recalls.has(name, place)),
     };
   });
-  return { gateway, start, number: batch.number, ticket: connection.defer(), jobs, answer: undefined };
+  return { ticket: connection.defer(), jobs, answer: undefined, ...name };
 }
 
 function partitionsOf({ pieces }: Job): Set<Partition> {

@@ -17,6 +17,7 @@ import { ownerOf } from '../../../common/view.ts';
 import { roundName } from '../../../redis/rounds/records.ts';
 import type { Order, Outcome, PlacedOutcome, RoundMessage, Step } from '../../../redis/rounds/steps.ts';
 import type { State } from '../../state.ts';
+import { patienceMsOf } from '../rounds/patience.ts';
 import type { RoundMeter } from './round-meter.ts';
 
 export interface OwnersDeps {
@@ -56,6 +57,7 @@ export interface Ledger {
 export interface Round {
   readonly name: string;
   readonly epoch: Epoch;
+  readonly beganAt: Instant;
   /** How many steps each partition was sent. */
   readonly steps: Map<Partition, number>;
 }
@@ -81,8 +83,11 @@ interface Obstacle {
 const REFUSED_MS = 10;
 const SILENT_MS_MAX = 5_000;
 
-/** An owner may take this long for a step, or twice as long as a recent step has taken, and longer for many bytes. */
-const PATIENCE_MS = { min: 250, max: 8_000 };
+/**
+ * An owner may take this long for a step of a young round, or twice as long as a recent step has taken, and longer for
+ * many bytes.
+ */
+const PATIENCE_MS_MIN = 250;
 const RECENT_MS = 10_000;
 const BYTES_PER_MS = 2_000;
 
@@ -116,7 +121,7 @@ export class Owners {
 
   /** The running round, or the next one. */
   roundIn(epoch: Epoch): Round {
-    return { name: roundName(epoch, this.#number), epoch, steps: new Map() };
+    return { name: roundName(epoch, this.#number), epoch, beganAt: this.#deps.clock.now(), steps: new Map() };
   }
 
   /** Raises the name, so that the next header ends what this round has left. */
@@ -133,15 +138,19 @@ export class Owners {
 
   /** Why a step to the partition would be in vain. */
   obstacleAt(partition: Partition): Failure | undefined {
-    const { view, links, host } = this.#deps.host.state;
-    const owner = view && ownerOf(view, partition)?.slave;
-    if (owner === undefined || (owner !== host.self.slave && !links.has(owner))) return silent(partition);
+    if (this.#linkedOwnerOf(partition) === undefined) return silent(partition);
     const obstacle = this.#obstacles.get(partition);
     if (obstacle === undefined) return undefined;
     if (this.#deps.clock.now() < obstacle.until && obstacle.epoch === this.#epochOf(partition))
       return obstacle.failure;
     this.#obstacles.delete(partition);
     return undefined;
+  }
+
+  #linkedOwnerOf(partition: Partition): SlaveId | undefined {
+    const { view, links, host } = this.#deps.host.state;
+    const owner = view && ownerOf(view, partition)?.slave;
+    return owner !== undefined && (owner === host.self.slave || links.has(owner)) ? owner : undefined;
   }
 
   #epochOf(partition: Partition): Epoch | undefined {
@@ -162,11 +171,11 @@ export class Owners {
     if (failures.size > 0) throw new Setback({ kind: 'obstructed', failures });
     if (orders.size === 0) return new Map();
     const now = (this.#sentAt = this.#deps.clock.now());
-    const usualMs = Math.max(PATIENCE_MS.min, now < this.#slowest.until ? 2 * this.#slowest.tookMs : 0);
+    const usualMs = Math.max(PATIENCE_MS_MIN, now < this.#slowest.until ? 2 * this.#slowest.tookMs : 0);
     const outcomes = yield* until<ReadonlyMap<Partition, Outcome>>((resolve) =>
       this.#await(round, orders, {
         resolve,
-        patienceMs: Math.min(PATIENCE_MS.max, usualMs) + bytes / BYTES_PER_MS,
+        patienceMs: patienceMsOf(now - round.beganAt, usualMs) + bytes / BYTES_PER_MS,
       }),
     );
     const cause = this.#causeAmong(round, orders, outcomes);
@@ -196,9 +205,11 @@ export class Owners {
       const { busy } = host.state.host;
       const leftMs =
         Math.max(...[...missing.values()].map((one) => busy.silenceEnd(due, one, one))) - clock.now();
-      cancel = leftMs > 0 ? clock.after(leftMs, check) : clock.after(DOUBT_MS, end);
+      const mayAnswer =
+        leftMs > 0 && [...missing].every(([partition, owner]) => this.#linkedOwnerOf(partition) === owner);
+      cancel = mayAnswer ? clock.after(Math.min(leftMs, PATIENCE_MS_MIN), check) : clock.after(DOUBT_MS, end);
     };
-    let cancel = clock.after(patienceMs, check);
+    let cancel = clock.after(PATIENCE_MS_MIN, check);
     this.#waiting = { round, missing, awaitedUntil: new Map(), outcomes, end };
     this.#meter.noteWait(this.#waiting);
     this.#send(round, orders, missing);
@@ -239,7 +250,7 @@ export class Owners {
   #noteTime(sentAt: Instant | undefined): void {
     const now = this.#deps.clock.now();
     const tookMs = now - (sentAt ?? now);
-    if (2 * tookMs > PATIENCE_MS.min && (tookMs > this.#slowest.tookMs || now >= this.#slowest.until))
+    if (2 * tookMs > PATIENCE_MS_MIN && (tookMs > this.#slowest.tookMs || now >= this.#slowest.until))
       this.#slowest = { tookMs, until: after(now, RECENT_MS) };
   }
 

@@ -71,6 +71,10 @@ export class TangledJobs {
     return this.#calls.sources.borrowed.unsettled;
   }
 
+  get holdsAllKeys(): boolean {
+    return this.#calls.sources.keys.counted !== undefined;
+  }
+
   usesIn(partition: Partition): readonly KeyUse[] {
     if (this.#uses === undefined) {
       this.#uses = new Map();

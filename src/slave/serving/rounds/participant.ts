@@ -27,6 +27,7 @@ import type { Transactions } from '../transactions/transactions.ts';
 import { finishSeal, replacesTable } from './finishing.ts';
 import type { Doing } from './doing.ts';
 import { holdingStepOf, STEP, type Stepping } from './holding-steps.ts';
+import { patienceMsOf } from './patience.ts';
 import { SealAges } from './seal-ages.ts';
 import { seal, stage } from './sealing.ts';
 
@@ -41,7 +42,7 @@ export interface ParticipantDeps {
 /** An owner asks for a header when the conductor has been silent for this long (Y7). */
 const ASK_AFTER_MS = 100;
 
-/** A hold is dropped when the conductor has been silent for this long, and no slave is busy. */
+/** A young hold is dropped when the conductor has been silent for this long, and no slave is busy. */
 const DROP_AFTER_MS = 1_000;
 
 const outdated = fault('TRYAGAIN', 'a later round has begun');
@@ -184,7 +185,7 @@ export class Participant {
     if (known === undefined && loggedLockOf(replica) !== undefined) return { kind: 'sealed' };
     if (this.#nextStep(round, partition, known) !== number) return failed(holdLost);
     this.#heldFor.set(partition, round);
-    const hold = (prepared.hold = known ?? new Hold(round, base));
+    const hold = (prepared.hold = known ?? new Hold(round, base, state.host.now));
     hold.steps += 1;
     return { state, replica, hold, base };
   }
@@ -216,9 +217,12 @@ export class Participant {
     const conductor = view && ownerOf(view, CONDUCTING)?.slave;
     if (waiting.length > 0 && conductor !== undefined)
       this.#deps.send(conductor, { kind: 'ask', partitions: waiting.map(({ partition }) => partition) });
-    for (const one of waiting)
-      if (one.prepared.hold !== undefined && now >= host.busy.deadlineOf(heardAt(one), DROP_AFTER_MS))
-        this.#drop(one);
+    for (const one of waiting) {
+      const { hold } = one.prepared;
+      if (hold === undefined) continue;
+      const patienceMs = patienceMsOf(heardAt(one) - hold.beganAt, DROP_AFTER_MS);
+      if (now >= host.busy.deadlineOf(heardAt(one), patienceMs)) this.#drop(one);
+    }
   }
 }
 

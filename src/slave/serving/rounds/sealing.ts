@@ -67,7 +67,9 @@ export function seal(doing: Doing, { tangled, uses, pieces }: Run): Outcome {
   const others = new KeyMap<Key>();
   for (const key of [...hold.keys.list(), ...work.usedKeys]) others.set(key, key);
   if (others.size > 0) for (const { key } of effects) if (!isHidden(key)) others.delete(key);
-  const { round, hasAllKeys } = hold;
+  const { round } = hold;
+  // A look at all keys needs no seal: every partition was held before this step was sent (Y5).
+  const hasAllKeys = tangled?.databases !== undefined;
   const staged = hold.seal?.staged ?? [];
   putSeal(doing, { round, hasAllKeys, keys: others.list(), effects, planted: writeSet.planted, staged });
   hold.changes = work.changes;

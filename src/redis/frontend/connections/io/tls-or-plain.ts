@@ -69,6 +69,10 @@ export class TlsOrPlain implements ClientSocket {
     return this.#socket?.keepsInput === true;
   }
 
+  silenceBeforeEndMs(): number | undefined {
+    return this.#socket?.silenceBeforeEndMs?.();
+  }
+
   open(events: SocketEvents): void {
     this.#plain.open({
       ...events,
