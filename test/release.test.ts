@@ -19,6 +19,7 @@ const FORMATS: Readonly<Record<string, object>> = {
   '0.6.0-alpha': { store: 16, protocol: 4, archive: 1, spool: 'piazza spool 2' },
   '0.6.0-beta': { store: 17, protocol: 5, archive: 2, spool: 'piazza spool 2' },
   '0.6': { store: 17, protocol: 5, archive: 2, spool: 'piazza spool 2' },
+  '0.7.0-alpha': { store: 17, protocol: 6, archive: 2, spool: 'piazza spool 2' },
 };
 
 describe('this release', () => {

@@ -6,4 +6,4 @@
  */
 
 /** Piazza 0.5 and earlier state 1 or 2, and would take 3 for their own. */
-export const PROTOCOL = 5;
+export const PROTOCOL = 6;
