@@ -486,7 +486,7 @@ const status = record<Status>({
     bytesPerSecond: count,
   }),
   holds: optional(holds),
-  waiting: record<Waiting>({ partitions: count, readOnly: count, sinceMs: count }),
+  waiting: record<Waiting>({ partitions: count, readOnly: count, sinceMs: count, isPlanned: optional(flag) }),
   withoutWrites: optional(count),
   lost: optional(all(record<LostPartition>({ partition: count, slaves: all(phrase) }))),
   diverged: optional(all(record<DivergedPartition>({ partition: count, slaves: all(phrase) }))),

@@ -9,6 +9,8 @@ export interface Waiting {
   readonly readOnly: number;
   /** The longest time for which any of these partitions has been unavailable or read-only; 0 if there are none. */
   readonly sinceMs: number;
+  /** Set if all of them are being handed over as planned, as in a drain, so that nothing has failed. */
+  readonly isPlanned?: boolean;
 }
 
 /**
@@ -24,5 +26,6 @@ export function waitingText(waiting: Waiting, all: number): string | undefined {
   const [count, what] = partitions > 0 ? [partitions, 'been unavailable'] : [readOnly, 'been read-only'];
   const more = partitions > 0 && readOnly > 0 ? `, and ${readOnly} more are read-only` : '';
   const have = count === 1 ? 'has' : 'have';
-  return `${count} of ${all} partitions ${have} ${what} for up to ${(sinceMs / 1_000).toFixed(1)} s${more}; a failover is in progress`;
+  const why = waiting.isPlanned === true ? 'a planned move' : 'a failover';
+  return `${count} of ${all} partitions ${have} ${what} for up to ${(sinceMs / 1_000).toFixed(1)} s${more}; ${why} is in progress`;
 }

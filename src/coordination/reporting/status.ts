@@ -52,11 +52,14 @@ export function newsOf(state: State, health: ClusterState): string {
   if (health === 'healing' && state.areVotesMoving && healingPartitions(state) === 0)
     return 'all data is available; the votes of the metadata log are being spread';
   if (health !== 'healing' || closed.size === 0) return MEANING[health];
-  const why = [...closed.values()].every(({ isPlanned }) => isPlanned)
+  const why = areAllPlanned(state)
     ? 'a planned move hands them to other slaves'
     : 'their replicas regroup, since a slave has failed or started';
   return `${closed.size} of ${view.settings.partitions} partitions take no writes for now: ${why}`;
 }
+
+const areAllPlanned = ({ closed }: State): boolean =>
+  closed.size > 0 && [...closed.values()].every(({ isPlanned }) => isPlanned);
 
 export function healthOf(state: State): ClusterState {
   const { view, target, lost } = state;
@@ -164,7 +167,12 @@ export function waitingOf(state: State): Waiting {
     if (isRead(state, partition, closing)) readOnly += 1;
     longestMs = Math.max(longestMs, state.now - closing.since);
   }
-  return { partitions: state.closed.size - readOnly, readOnly, sinceMs: Math.round(longestMs) };
+  return {
+    partitions: state.closed.size - readOnly,
+    readOnly,
+    sinceMs: Math.round(longestMs),
+    ...(areAllPlanned(state) && { isPlanned: true }),
+  };
 }
 
 function holdsStatusOf(state: State): Pick<Status, 'holds'> {

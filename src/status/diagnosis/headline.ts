@@ -37,8 +37,9 @@ function waitingImpact(status: Status): Impact | undefined {
   const text = waitingText(waiting, partitions);
   if (text === undefined) return undefined;
   const what = waiting.partitions > 0 ? 'reads and writes' : 'writes';
+  const cause = waiting.isPlanned === true ? 'a planned move' : 'a failover';
   if (waiting.sinceMs < STUCK_MS)
-    return { condition: 'healing', effect: isOneRedis(status) ? `${what} wait for a failover` : text };
+    return { condition: 'healing', effect: isOneRedis(status) ? `${what} wait for ${cause}` : text };
   const where =
     partitions === 1 ? '' : ` in ${waiting.partitions || waiting.readOnly} of ${partitions} partitions`;
   return { condition: waiting.partitions > 0 ? 'unavailable' : 'read-only', effect: `${what} fail${where}` };

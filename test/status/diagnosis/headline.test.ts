@@ -53,6 +53,16 @@ const headlines: Readonly<Record<string, readonly [Scene, RegExp]>> = {
   ],
   'followers have died': [waiting(0, 8, 340), /^warn healing: 8 of 256 partitions have been read-only/],
   'one Redis fails over': [waiting(1, 0, 340, 1), /^warn healing: reads and writes wait for a failover$/],
+  'a slave is drained': [
+    {
+      status: {
+        ...HEALING,
+        partitions: 256,
+        waiting: { partitions: 2, readOnly: 0, sinceMs: 340, isPlanned: true },
+      },
+    },
+    /^warn healing: 2 of 256 .*; a planned move is in progress$/,
+  ],
   'no failover comes': [waiting(0, 8, 60_000), /^bad read-only: writes fail in 8 of 256 partitions$/],
 };
 
