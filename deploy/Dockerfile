@@ -40,6 +40,6 @@ ENV PIAZZA_PROBE_FILE=/dev/shm/piazza-probe.json
 WORKDIR /data
 VOLUME /data
 # Clients, HTTP, reads from the replica, Sentinel.
-EXPOSE 6379 6459 16381 26379
+EXPOSE 6379 6459 16381 16879 26379
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s CMD ["piazza-probe", "/readyz"]
 ENTRYPOINT ["docker-entrypoint.sh"]

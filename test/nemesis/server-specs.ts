@@ -137,6 +137,7 @@ async function serversOf(plan: ServersPlan, network: Network | undefined): Promi
       options: [...hostOptionsOf(id), '--peer-port', `${peerPort}`, ...options],
     };
   };
+  const chosen = ['--read-port', '0', '--node-port', '0'];
   // One that is alone needs to know of nobody.
   const others = plan.coordination.length > 1 ? all : [];
   return [
@@ -144,7 +145,7 @@ async function serversOf(plan: ServersPlan, network: Network | undefined): Promi
       place('coordination-server', id, ['--http-port', '0', ...shapeOf(plan), ...others]),
     ),
     ...plan.slaves.map((id) =>
-      place('slave-server', id, ['--id', id, ...all, '--read-port', '0', '--durability', plan.durability]),
+      place('slave-server', id, ['--id', id, ...all, ...chosen, '--durability', plan.durability]),
     ),
   ];
 }

@@ -49,6 +49,7 @@ export interface SlaveLocation {
   readonly port: number;
   readonly peerPort: number;
   readonly readPort: number;
+  readonly nodePort: number;
   readonly dir: string;
 }
 
@@ -154,7 +155,7 @@ export class ClusterProcesses {
   }
 
   async startSlave(id: string): Promise<void> {
-    const { port, peerPort, readPort, dir } = this.location(id);
+    const { port, peerPort, readPort, nodePort, dir } = this.location(id);
     const ports = ['--port', `${port}`, '--peer-port', `${peerPort}`, '--read-port', `${readPort}`];
     const options = [
       '--id',
@@ -162,6 +163,8 @@ export class ClusterProcesses {
       '--dir',
       dir,
       ...ports,
+      '--node-port',
+      `${nodePort}`,
       '--coordination',
       `${HOST}:${this.ports.peerPort}`,
       ...(this.#options.slave ?? []),
@@ -270,6 +273,7 @@ const locationOf = async (id: string, dir: string): Promise<SlaveLocation> => ({
   port: await freePort(),
   peerPort: await freePort(),
   readPort: await freePort(),
+  nodePort: await freePort(),
   dir: join(dir, id),
 });
 

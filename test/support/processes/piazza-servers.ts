@@ -21,6 +21,7 @@ export class PiazzaServer {
   readonly port = PORT;
   readonly httpPort = PORT + 80;
   readonly readPort = PORT + 10_002;
+  readonly nodePort = PORT + 10_500;
   readonly sentinelPort = PORT + 20_000;
   readonly dir = mkdtempSync(join(tmpdir(), 'piazza-server-'));
   /** Beside its address and directory. They count from the next start on. */

@@ -106,7 +106,7 @@ describe('piazza-server with settings for streams and search', () => {
   });
 });
 
-describe('piazza-server with cluster-announce-ip', () => {
+describe('piazza-server with cluster-announce-ip and cluster-announce-port', () => {
   it('names that address to cluster clients', async () => {
     const [server, spare] = piazzaServers(2) as readonly [PiazzaServer, PiazzaServer];
     server.args = [
@@ -117,12 +117,14 @@ describe('piazza-server with cluster-announce-ip', () => {
       'yes',
       '--cluster-announce-ip',
       spare.host,
+      '--cluster-announce-port',
+      '30001',
     ];
     const client = new Redis({ host: server.host, port: server.port, protocol: 2, lazyConnect: true });
     try {
       await server.start();
       expect(await client.set('k', 'v')).to.equal('OK');
-      expect(JSON.stringify(await client.call('CLUSTER', 'SLOTS'))).to.include(`"${spare.host}"`);
+      expect(JSON.stringify(await client.call('CLUSTER', 'SLOTS'))).to.include(`"${spare.host}",30001,`);
     } finally {
       client.disconnect();
       await removeAll([server, spare]);

@@ -17,7 +17,8 @@ export const pubsub: readonly Row[] = [
     remark: 'like `PUBLISH`: subscribers at every server get the message',
   }),
   command('pubsub', 'pubsub', 'Inspect the state of pub/sub', {
-    remark: 'counts at every server',
+    remark:
+      'a gateway counts at every server, and a [node](clients.md#what-a-cluster-client-sees) its own subscribers',
     subcommands: {
       numpat: 'The number of subscribed patterns',
       shardnumsub: 'The number of subscribers of each shard channel',

@@ -82,6 +82,8 @@ interface SubscribersDeps {
    * A subscriber that misses a message meanwhile is disconnected.
    */
   readonly isWithheld?: () => boolean;
+  /** Whether PUBSUB counts only the subscribers at the client's own port, as a node of a Redis Cluster does. */
+  readonly isNode?: boolean | undefined;
   readonly after: Clock['after'];
 }
 
@@ -370,7 +372,9 @@ export class Subscribers implements SubscriberSet {
 
   /** Runs PUBSUB or MONITOR. */
   answer(client: Spectator, name: string, args: readonly Buffer[]): Reply {
-    if (name === 'pubsub') return pubsubReply(args, this.#deps.pubsub);
+    const { isNode = false, pubsub } = this.#deps;
+    if (name === 'pubsub')
+      return pubsubReply(args, isNode ? this.#channels.countsAt(client.isForReads) : pubsub);
     this.monitors.add(client);
     if (this.monitors.isShared) this.confirm(client);
     return OK;

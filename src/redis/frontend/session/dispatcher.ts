@@ -143,6 +143,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
       nowMs: () => clock.wall(),
       pubsub: this.pubsub,
       wantedEvents: () => configuration.wantedEvents,
+      isNode: options.isNode,
       isWithheld: () => accounts.areLoginsUnchecked,
       after: (ms, then) => clock.after(ms, then),
     });

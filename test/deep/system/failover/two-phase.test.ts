@@ -2,6 +2,7 @@
 import { expect } from 'chai';
 import { Cluster, Redis } from 'ioredis';
 
+import { itCountsEverythingOnce } from '../../../support/clients/all-nodes.ts';
 import { ClusterProcesses, HOST } from '../../../support/processes/cluster-processes.ts';
 import { until } from '../../../support/processes/program.ts';
 import { runTool } from '../../../support/processes/tools.ts';
@@ -46,6 +47,9 @@ describe('a cluster with two-phase replication', () => {
       client.disconnect();
     }
   });
+
+  describe("for a cluster client that begins at a slave's gateway", () =>
+    itCountsEverythingOnce(() => ({ host: HOST, port: cluster.location('s1').port })));
 
   it('passes published messages on to the clients of every server, once', async () => {
     const doors = [cluster.ports.port, ...ports(), cluster.location('s1').readPort];

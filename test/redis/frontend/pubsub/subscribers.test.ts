@@ -18,13 +18,14 @@ class Connection {
   readonly session: Spectator;
   readonly #heard: string[] = [];
 
-  constructor(id: number, protocol: 2 | 3 = 2) {
+  constructor(id: number, protocol: 2 | 3 = 2, isForReads = false) {
     const hear = (bytes: Buffer): void => {
       this.#heard.push(bytes.toString('latin1').trimEnd().replaceAll('\r\n', ' '));
     };
     this.session = {
       ...fakeSession(id),
       protocol,
+      isForReads,
       reply: (reply: Reply) => hear(encodeReply(reply, protocol)),
       replyRaw: hear,
       push: hear,
@@ -41,11 +42,16 @@ class Connection {
 
 class World {
   wantedEvents: string | undefined = 'AKE';
-  readonly subscribers = new Subscribers({
-    nowMs: () => 1_767_225_600_123,
-    pubsub: pubsubAlone(new HandClock()),
-    wantedEvents: () => this.wantedEvents,
-  });
+  readonly subscribers: Subscribers;
+
+  constructor(isNode = false) {
+    this.subscribers = new Subscribers({
+      nowMs: () => 1_767_225_600_123,
+      pubsub: pubsubAlone(new HandClock()),
+      wantedEvents: () => this.wantedEvents,
+      isNode,
+    });
+  }
 
   say({ session }: Connection, ...argv: readonly string[]): void {
     const args = argv.map((arg) => Buffer.from(arg, 'latin1'));
@@ -166,6 +172,24 @@ describe('the subscribers', () => {
     world.subscribers.forget(berta.session);
     world.say(cora, 'PUBSUB', 'NUMSUB', 'news');
     expect(cora.heard()).to.deep.equal(['*2 $4 news :1']);
+  });
+
+  it("is counted only at its own one of a slave's two ports", () => {
+    const slave = new World(true);
+    const reader = new Connection(3, 2, true);
+    slave.say(anna, 'SUBSCRIBE', 'news', 'sport');
+    slave.say(reader, 'SUBSCRIBE', 'news');
+    slave.say(reader, 'PSUBSCRIBE', '*');
+    const countsAt = (isForReads: boolean): readonly string[] => {
+      const asker = new Connection(4, 2, isForReads);
+      for (const args of [['CHANNELS'], ['NUMSUB', 'news'], ['NUMPAT']]) slave.say(asker, 'PUBSUB', ...args);
+      return asker.heard();
+    };
+    expect(countsAt(false)).to.deep.equal(['*2 $4 news $5 sport', '*2 $4 news :1', ':0']);
+    expect(countsAt(true)).to.deep.equal(['*1 $4 news', '*2 $4 news :1', ':1']);
+    slave.subscribers.forget(reader.session);
+    expect(countsAt(true)).to.deep.equal(['*0', '*2 $4 news :0', ':0']);
+    expect(countsAt(false)[1]).to.equal('*2 $4 news :1');
   });
 
   it('hears what becomes of keys wherever a pattern lets it', () => {
