@@ -5,7 +5,7 @@ const TASKS: readonly (readonly [heading: string, names: readonly string[]])[] =
   ['Read and write keys', ['get', 'put', 'delete']],
   ['Back up and restore', ['backup', 'restore', 'export', 'import']],
   ['Move from or to Redis', ['move-in', 'move-out', 'compare']],
-  ['Change the cluster', ['drain', 'forget', 'upgrade', 'veto']],
+  ['Change the cluster', ['drain', 'forget', 'veto']],
   ['See where keys are', ['where', 'ring', 'keyrange', 'keyrange-read']],
   ['Last resorts, which may lose data', ['forfeit', 'force-quorum']],
 ];

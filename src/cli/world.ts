@@ -36,7 +36,6 @@ export type Cluster = Pick<
   | 'veto'
   | 'forfeit'
   | 'rescue'
-  | 'finishUpgrade'
   | 'scan'
   | 'command'
   | 'close'

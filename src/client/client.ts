@@ -275,11 +275,6 @@ export class PiazzaClient implements AsyncDisposable {
     await this.#order([admin.rescue, admin.yesGone], options);
   }
 
-  /** Resolves if the cluster speaks this library's protocol. An upgrade has no step after the restarts. */
-  async finishUpgrade(options: CallOptions = {}): Promise<void> {
-    await this.#order([admin.upgrade, admin.finish], options);
-  }
-
   /**
    * One page of all keys, ordered by partition. Begin with the cursor "0". The scan is complete when "0" is returned.
    */

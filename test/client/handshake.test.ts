@@ -33,8 +33,8 @@ describe('the handshake of the library', () => {
   it('is made once for a connection', async () => {
     greeting = ofPiazza('9.9.9', PROTOCOL);
     await client.drain('a');
-    await client.finishUpgrade();
-    expect(server.heard).to.deep.equal(['HELLO', 'PIAZZA DRAIN a', 'PIAZZA UPGRADE FINISH']);
+    await client.forget('a');
+    expect(server.heard).to.deep.equal(['HELLO', 'PIAZZA DRAIN a', 'PIAZZA FORGET a']);
   });
 
   for (const [version, protocol, text] of [

@@ -22,7 +22,6 @@ import { restore } from './restore.ts';
 import { ring } from './ring.ts';
 import { status } from './status.ts';
 import { trace } from './trace.ts';
-import { upgrade } from './upgrade.ts';
 import { veto } from './veto.ts';
 import { where } from './where.ts';
 
@@ -51,7 +50,6 @@ export const commands: readonly Command[] = [
   veto,
   forfeit,
   rescue,
-  upgrade,
   completion,
 ];
 
@@ -80,6 +78,5 @@ export const commandNames: readonly string[] = [
   'veto',
   'forfeit',
   'force-quorum',
-  'upgrade',
   'completion',
 ];

@@ -264,7 +264,6 @@ function withoutClose(cluster: Cluster, connected: (is: boolean) => void): Clust
     forget: telling((...args: Parameters<Cluster['forget']>) => cluster.forget(...args)),
     veto: telling((...args: Parameters<Cluster['veto']>) => cluster.veto(...args)),
     rescue: telling((...args: Parameters<Cluster['rescue']>) => cluster.rescue(...args)),
-    finishUpgrade: telling((...args: Parameters<Cluster['finishUpgrade']>) => cluster.finishUpgrade(...args)),
     forfeit: telling((...args: Parameters<Cluster['forfeit']>) => cluster.forfeit(...args)),
     scan: telling((...args: Parameters<Cluster['scan']>) => cluster.scan(...args)),
     command: telling((...args: Parameters<Cluster['command']>) => cluster.command(...args)),

@@ -30,7 +30,6 @@
  *   PIAZZA FORGET id        removes a dead slave that will not return
  *   PIAZZA FORFEIT partition [partition …] YES-LOSE-DATA
  *                           lost partitions start again, empty
- *   PIAZZA UPGRADE FINISH   does nothing, since an upgrade has no step after the restarts
  *
  * The decoders accept any text, and return undefined if it is not valid. They keep fields that they do not know, so
  * older clients can read the replies of newer servers. The types that the library exports are written out as
@@ -340,12 +339,12 @@ export type EventKind =
   | 'forgotten'
   | 'veto'
   | 'forfeited'
-  | 'upgraded'
   | 'slot-rules'
   | 'server-down'
   | 'server-up'
   | 'login-refused'
-  // Only events that old releases stored have this kind.
+  // Only events that old releases stored have these two kinds.
+  | 'upgraded'
   | 'cross-slot'
   | 'archive-gap'
   | 'ordered';
@@ -568,8 +567,6 @@ export const admin = {
   forget: 'FORGET',
   forfeit: 'FORFEIT',
   yesLoseData: 'YES-LOSE-DATA',
-  upgrade: 'UPGRADE',
-  finish: 'FINISH',
   rescue: 'RESCUE',
   yesGone: 'YES-THE-OTHERS-ARE-GONE',
   scan: 'SCAN',

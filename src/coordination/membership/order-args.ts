@@ -10,7 +10,7 @@ import { decodeArchiveReport } from '../../common/message/archive.ts';
 import { Failure } from '../../common/reply.ts';
 import type { AdminCommand } from './order.ts';
 
-export type OrderName = 'drain' | 'forget' | 'veto' | 'forfeit' | 'upgrade' | 'snapshot' | 'archive';
+export type OrderName = 'drain' | 'forget' | 'veto' | 'forfeit' | 'snapshot' | 'archive';
 
 /** `args`: the arguments after the subcommand's name. */
 export function orderOf(
@@ -26,8 +26,6 @@ export function orderOf(
       return vetoOf(args);
     case 'forfeit':
       return forfeitOf(args, partitions);
-    case 'upgrade':
-      return isOnly(admin.finish, args) ? { kind: 'upgrade' } : wrongArity('piazza|upgrade');
     case 'snapshot':
       return isOnly(admin.done, args) ? { kind: 'backup-done' } : wrongArity('piazza|snapshot');
     case 'archive':

@@ -152,6 +152,9 @@ export class CommandRulesDraft {
  */
 const OF_JSON = 'json.';
 
+/** Users in files and backups of earlier releases may have a rule about this former subcommand. It has no effect. */
+const FORMER_SUBCOMMAND = 'piazza|upgrade';
+
 /** Whether only Redis 8 has the command, such as `arset`. A rule about it has no effect. */
 const isOfRedis8 = (name: string): boolean =>
   !categoriesByCommand.has(commandIn(name)) && adviceFor(commandIn(name)) !== undefined;
@@ -162,7 +165,7 @@ const isCommand = (name: string): boolean =>
 function troubleWith(rule: string): Trouble | undefined {
   const target = rule.slice(1);
   if (target.startsWith('@')) return isCategory(target.slice(1)) ? undefined : 'unknown';
-  if (isCommand(target)) return undefined;
+  if (isCommand(target) || target === FORMER_SUBCOMMAND) return undefined;
   const [command = '', argument, ...more] = target.split('|');
   if (!categoriesByCommand.has(command) || rule.startsWith('-')) return 'unknown';
   if (more.length > 0) return categoriesByCommand.has(`${command}|${argument}`) ? 'too-deep' : 'unknown';

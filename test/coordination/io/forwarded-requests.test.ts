@@ -10,7 +10,7 @@ const heard = (line: string, reply: Failure): string => textOf(forwardedReplyOf(
 
 describe('a PIAZZA command that a standby has forwarded', () => {
   it('is uncertain if it is an order, and the leader is lost', () => {
-    for (const line of ['PIAZZA DRAIN a', 'PIAZZA MOVE END m', 'piazza upgrade finish'])
+    for (const line of ['PIAZZA DRAIN a', 'PIAZZA MOVE END m', 'piazza forget a'])
       expect(heard(line, GONE), line).to.include('UNCERTAIN unconfirmed');
   });
 

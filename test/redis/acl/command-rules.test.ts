@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 
+import { allowedBy } from '../../../src/redis/acl/command-rules.ts';
 import { RuleProblem } from '../../../src/redis/acl/rules.ts';
 import { HASHED, linesOf, usersFrom, usersIn } from '../../../src/redis/acl/users.ts';
 import { GuardedDispatcher } from '../../support/fakes/guarded-dispatcher.ts';
@@ -11,6 +12,14 @@ function allowedFor(rules: string, tries = TRIES): readonly string[] {
   const client = new GuardedDispatcher(usersFrom([`user u on ${rules}`])).connect();
   return tries.filter((line) => client.say(`ACL DRYRUN u ${line}`)[0] === '+OK');
 }
+
+describe('rules about PIAZZA UPGRADE, which earlier releases had', () => {
+  it('are read from a file, and allow no other subcommand', () => {
+    const text = 'user u +piazza|upgrade\nuser v +@all -piazza|upgrade';
+    expect(usersIn(text, 'users.acl', HASHED)).not.to.be.instanceOf(RuleProblem);
+    expect([...allowedBy(['-@all', '+piazza|upgrade'])]).to.deep.equal([]);
+  });
+});
 
 describe('rules about JSON', () => {
   it('allow commands by category and by name', () => {

@@ -169,7 +169,7 @@ export const SUBCOMMANDS: ReadonlyMap<string, readonly [gateway: string, slave?:
   ...each<[string]>('status events', ['NOAUTH NOPERM in in']),
   ...each<[string]>('where ring keyrange keyrange_read scan cut', ['NOAUTH NOPERM NOPERM in']),
   ...each<[string]>('keyspace', ['NOAUTH in NOPERM in']),
-  ...each<[string]>('drain forget veto forfeit rescue upgrade', ['NOAUTH NOPERM NOPERM in']),
+  ...each<[string]>('drain forget veto forfeit rescue', ['NOAUTH NOPERM NOPERM in']),
   ...each<[string, string]>('snapshot archive move apply', [
     'NOAUTH NOPERM NOPERM in',
     'NOAUTH NOPERM NOPERM internal',

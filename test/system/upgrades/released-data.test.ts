@@ -98,8 +98,7 @@ async function checkDatabase(redis: Redis): Promise<void> {
   expect(await redis.zrange('board', 0, -1, 'WITHSCORES')).to.deep.equal(['one', '1', 'two', '2']);
   const jobs = Array.from({ length: 3_000 }, (_, index) => `job ${index}`);
   expect(await redis.lrange('queue', 0, -1)).to.deep.equal(jobs);
-  // From now on, a large collection goes over to pages with its first change.
-  expect(await redis.call('PIAZZA', 'UPGRADE', 'FINISH')).to.equal('OK');
+  // A large collection goes over to pages with its first change.
   expect([await redis.rpush('queue', 'one more'), await redis.lpop('queue')]).to.deep.equal([3_001, 'job 0']);
   expect(await redis.lrange('queue', 0, -1)).to.deep.equal([...jobs.slice(1), 'one more']);
   expect(await redis.fcall('hello', 0)).to.equal('hello');

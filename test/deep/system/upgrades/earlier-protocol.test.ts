@@ -10,7 +10,6 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { Cluster, Redis } from 'ioredis';
 
-import { PiazzaClient } from '../../../../src/client/index.ts';
 import {
   buildOf,
   describeWithRelease,
@@ -117,14 +116,6 @@ describeWithRelease(RELEASE_0_5, 'a cluster of version 0.5.0 under load', () => 
     it('has every type, its users and its search indexes', async () => {
       const redis = new Redis(`redis://${operator.addresses[0]}`, { protocol: 2 });
       await expectReplies(redis, join(dir, 'replies.json')).finally(() => redis.disconnect());
-    });
-
-    it('has an upgrade that may be finished, though nothing is left to do', async () => {
-      const { addresses } = operator;
-      const { status, out, err } = await runClient(PRESENT_BUILD, addresses[0], 'upgrade', '--finish');
-      expect(status, out + err).to.equal(0);
-      const client = await PiazzaClient.connect({ addresses });
-      await client.finishUpgrade().finally(() => client.close());
     });
 
     it('has directories that version 0.5.0 refuses, and whose data it leaves untouched', async () => {
