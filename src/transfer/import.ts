@@ -28,13 +28,19 @@ import type { CatalogItem } from '../redis/dumps/indexes/catalog-item.ts';
  */
 const SEARCH_LINES_MAX = 256;
 
+export interface ImportedFile {
+  readonly source: ByteSource;
+  /** The unknown fields that records may have. Any other stops the import. */
+  readonly skippedFields: readonly string[];
+}
+
 /** Throws the error of a failed write. */
 export async function importKeys(
   context: Context,
-  source: ByteSource,
+  file: ImportedFile,
   report: Report,
 ): Promise<readonly Omission[]> {
-  const load = new Importer(context, source, await Loader.open(context, false));
+  const load = new Importer(context, file, await Loader.open(context, false));
   await load.run();
   return load.report(report);
 }
@@ -42,6 +48,7 @@ export async function importKeys(
 class Importer {
   readonly #context: Context;
   readonly #source: ByteSource;
+  readonly #skippedFields: readonly string[];
   readonly #loader: Loader;
   /** The `search` lines that have been read, but not loaded yet. */
   readonly #catalog: CatalogItem[] = [];
@@ -66,14 +73,15 @@ class Importer {
   /** The multi-line value being read, and the index of its next part. */
   #open: { readonly name: Key; readonly next: number } | undefined;
   /**
-   * The first line of each unfinished multi-line value. After a failover, an export restarts such a value from
-   * its first part.
+   * The first line of each unfinished multi-line value. An export that goes on by scan has such a value once
+   * more.
    */
   readonly #unfinished = new Map<Key, FilePlace>();
 
-  constructor(context: Context, source: ByteSource, loader: Loader) {
+  constructor(context: Context, { source, skippedFields }: ImportedFile, loader: Loader) {
     this.#context = context;
     this.#source = source;
+    this.#skippedFields = skippedFields;
     this.#loader = loader;
     this.#progress = new ProgressBar('import', context.world);
   }
@@ -116,7 +124,7 @@ class Importer {
     }
     const text = line.toString('utf8');
     if (text.trim() === '') return true;
-    const parsed = parseRecord(text);
+    const parsed = parseRecord(text, this.#skippedFields);
     if (parsed.kind === 'mark') {
       this.#tally.addMark(parsed.mark);
       return true;

@@ -8,10 +8,21 @@ export const importFile: Command = (parser, run) =>
   parser.command(
     'import <file>',
     'Store every record of an NDJSON file or a JSON array: {"key","value","encoding"}; - reads standard input',
-    (args) => args.positional('file', { type: 'string', demandOption: true, describe: 'the file, or -' }),
+    (args) =>
+      args
+        .positional('file', { type: 'string', demandOption: true, describe: 'the file, or -' })
+        .option('skip-field', {
+          type: 'string',
+          array: true,
+          nargs: 1,
+          describe: 'leave out this unknown field, which would stop the import; repeat it for several',
+        }),
     ({ file, ...global }) =>
       run(ofAllDatabases(global), async (context) => {
         const source = await context.world.openSource(plainArg(file));
-        return watchingEviction(context, false, () => importKeys(context, source, reportOf(context)));
+        const skippedFields = global['skip-field']?.map(plainArg) ?? [];
+        return watchingEviction(context, false, () =>
+          importKeys(context, { source, skippedFields }, reportOf(context)),
+        );
       }),
   );

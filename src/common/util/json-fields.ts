@@ -50,6 +50,30 @@ export function contradictionIn(fields: readonly Field[]): string | undefined {
   return undefined;
 }
 
+/** The fields that an object may have. One that holds an object, or a list of objects, has their fields. */
+export interface KnownFields {
+  readonly [name: string]: true | KnownFields;
+}
+
+export interface UnknownField {
+  /** Such as `value.groups.lag`. */
+  readonly path: string;
+  readonly value: unknown;
+}
+
+/** The fields of a parsed object, or list of objects, that are not known. A field that is null counts as absent. */
+export function* unknownFieldsIn(content: unknown, known: KnownFields, prefix = ''): Generator<UnknownField> {
+  for (const object of [content].flat()) {
+    if (typeof object !== 'object' || object === null || Array.isArray(object)) continue;
+    for (const [name, value] of Object.entries(object)) {
+      const inner = Object.hasOwn(known, name) ? known[name] : undefined;
+      if (inner === true || value === null) continue;
+      if (inner === undefined) yield { path: prefix + name, value };
+      else yield* unknownFieldsIn(value, inner, `${prefix}${name}.`);
+    }
+  }
+}
+
 /** Where the next comma or the end of the object is. */
 function endOfValue(text: string, from: number): number {
   let depth = 0;

@@ -7,6 +7,7 @@
  *
  * All descriptors must set their fields in the same order, because V8 reads objects of the same shape faster.
  */
+import type { KnownFields } from '../../common/util/json-fields.ts';
 import type { RecordContents } from '../keyspace/record.ts';
 import type { StoredType } from '../keyspace/stored-type.ts';
 import type { Family } from '../rdb/header.ts';
@@ -45,6 +46,8 @@ export interface TextForm {
 
 /** Converts a value to and from the JSON lines of `export` and `import`. Strings use the line's encoding. */
 export interface JsonForm {
+  /** The fields that `read` knows, if the value is an object. An import refuses any other. */
+  readonly fields?: KnownFields;
   readonly write: (contents: RecordContents, textOf: (bytes: Buffer) => string) => unknown;
   /**
    * Adds the value's elements to `items`, or returns an error message. `bytesOf` also returns a message for a bad text.

@@ -22,6 +22,7 @@
  *
  * Other programs write such lines, too, so unambiguous variants are accepted: a JSON number is read as a string of its
  * digits, a field that is null counts as absent, a time may be a text (`expiry.ts`), and a comma may follow the object.
+ * An unknown field is refused (`record-fields.ts`).
  */
 import { decodeContents } from '../../redis/keyspace/record.ts';
 import { type Collection, isKnown, typeOfCollection } from '../../redis/datatypes/collection.ts';
@@ -48,6 +49,7 @@ import type { FoundKey } from '../../client/scan-page.ts';
 import { type CatalogItem, itemOf } from '../../redis/dumps/indexes/catalog-item.ts';
 import { expiryIn } from './expiry.ts';
 import { type ExportMark, markIn } from './export-marks.ts';
+import { unknownFieldText } from './record-fields.ts';
 
 export type ParsedRecord =
   /** A value that is too large for one write has several records. */
@@ -62,17 +64,6 @@ export type ParsedRecord =
 type Part = KeyRecord & { readonly isRest?: boolean };
 
 type Encoding = 'utf8' | 'base64';
-
-const FIELDS: ReadonlySet<string> = new Set([
-  'key',
-  'keyEncoding',
-  'value',
-  'encoding',
-  'expiresAt',
-  'fieldsExpireAt',
-  'db',
-  'type',
-]);
 
 /** Matches a lone UTF-16 surrogate, such as `"\ud83d"`, which has no UTF-8 encoding. */
 const HALF = /\p{Surrogate}/u;
@@ -163,7 +154,8 @@ const textsOf = ({ type, texts, scores }: Collection): readonly Buffer[] =>
     ? texts
     : texts.flatMap((text, index) => [text, Buffer.from(general(scores[index] ?? 0, 17))]);
 
-export function parseRecord(line: string): ParsedRecord {
+/** `skipped` has the unknown fields that the line may have. */
+export function parseRecord(line: string, skipped: readonly string[] = []): ParsedRecord {
   // `trim` also removes byte order marks, which occur mid-file if several files were concatenated.
   const trimmed = line.trim();
   const text = trimmed.endsWith(',') ? trimmed.slice(0, -1) : trimmed;
@@ -175,9 +167,15 @@ export function parseRecord(line: string): ParsedRecord {
   }
   if (Array.isArray(content)) return complaint(AN_ARRAY);
   if (typeof content !== 'object' || content === null) return complaint('is not a JSON object');
-  const written = fieldsIn(text);
-  const twice = contradictionIn(written.filter(({ name }) => FIELDS.has(name)));
-  if (twice !== undefined) return complaint(`has "${twice}" twice, and not with the same value`);
+  const parsed = objectOf(content, fieldsIn(text), skipped);
+  const unknown = parsed.kind === 'complaint' ? undefined : unknownFieldText(content, parsed.kind, skipped);
+  return unknown === undefined ? parsed : complaint(unknown);
+}
+
+function objectOf(content: object, written: readonly Field[], skipped: readonly string[]): ParsedRecord {
+  const twice = contradictionIn(written.filter(({ name }) => !skipped.includes(name)));
+  if (twice !== undefined)
+    return complaint(`has ${JSON.stringify(twice)} twice, and not with the same value`);
   const fields = new Map<string, unknown>(Object.entries(content).filter(([, value]) => value !== null));
   return (fields.has('key') ? undefined : withoutKey(fields)) ?? recordOf(fields, written);
 }
@@ -224,6 +222,8 @@ function recordOf(fields: ReadonlyMap<string, unknown>, written: readonly Field[
   const index = fields.has('value') ? undefined : fields.get('part');
   const values = typeof index === 'number' ? partIn(fields, index) : valuesIn(fields, written, times);
   if (typeof values === 'string') return complaint(`has no valid "value", which ${values}`);
+  if (!isKnownType(fields.get('type')))
+    return complaint(`has the unknown "type" ${JSON.stringify(fields.get('type')).slice(0, 40)}`);
   const expiresAtMs = fields.has('expiresAt') ? expiryIn(fields.get('expiresAt')) : undefined;
   if (typeof expiresAtMs === 'string') return complaint(`has an invalid "expiresAt": ${expiresAtMs}`);
   const place = placeIn(fields);
@@ -232,6 +232,9 @@ function recordOf(fields: ReadonlyMap<string, unknown>, written: readonly Field[
   const records = values.map((value) => ({ key, expiresAtMs, ...place, ...value }));
   return parsedOf(records, index);
 }
+
+const isKnownType = (type: unknown = 'string'): boolean =>
+  isCollectionType(type) || (typeof type === 'string' && type.toLowerCase() === 'string');
 
 const parsedOf = (records: readonly Part[], index: unknown): ParsedRecord =>
   typeof index === 'number' && records[0] !== undefined

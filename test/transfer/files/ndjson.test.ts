@@ -168,6 +168,21 @@ describe('a record', () => {
     '{"key":"k","value":1234,"encoding":"base64"}': 'must be a string',
     '{"key":"k","value":"%%","encoding":"base64"}': 'is not the base64',
     '{"key":"k","value":"v","encoding":"latin1"}': 'must be in the encoding utf8 or base64',
+    '{"key":"k","value":"v","ttl":600}': 'has the unknown field "ttl": give the instant',
+    '{"key":"k","value":"v","ttl":-2}': 'has the unknown field "ttl"',
+    '{"key":"k","value":"v","ttl":600,"ttl":-1}': 'has "ttl" twice',
+    '{"key":"k","value":"v","expiry":1893456000250}': 'has the unknown field "expiry"',
+    '{"key":"k","value":"v","DB":1}': 'has the unknown field "DB": leave it out with --skip-field "DB"',
+    '{"key":"k","value":"v","constructor":1}': 'has the unknown field "constructor"',
+    '{"key":"k","value":"v","goesOn":true}': 'has the unknown field "goesOn"',
+    '{"key":"k","value":"{}","type":"json"}': 'has the unknown "type" "json"',
+    '{"library":"x","db":1}': 'has the unknown field "db"',
+    '{"search":["FT.DICTADD","d","word"],"db":1}': 'has the unknown field "db"',
+    '{"export":"begin","db":1}': 'has the unknown field "db"',
+    '{"key":"k","type":"stream","value":{"entries":[],"last_id":"5-0"}}': 'unknown field "value.last_id"',
+    '{"key":"k","type":"stream","value":{"entries":[],"groups":[{"name":"g","lastId":"0","pel":[]}]}}':
+      'has the unknown field "value.groups.pel"',
+    '{"key":"k","type":"trietype0","value":[["shirt","1","","more"]]}': 'is not a list of suggestions',
     '{\0"\0': 'has zero bytes, as in UTF-16',
   };
   for (const [line, cause] of Object.entries(causes)) {
@@ -177,8 +192,14 @@ describe('a record', () => {
     });
   }
 
-  it('may have a field twice if both say the same, and whatever else beside its own', () => {
+  it('may have a field twice if both say the same, and unknown ones that are skipped', () => {
     const line = '{"key":"k","value":"v","value":"v","note":1,"note":2,"more":{"key":"x"}}';
+    expect(parseRecord(line, ['note', 'more'])).to.deep.equal(parseRecord('{"key":"k","value":"v"}'));
+    expect(parseRecord(line, ['note']).kind).to.equal('complaint');
+  });
+
+  it('may have the fields of other tools that say nothing about the key', () => {
+    const line = '{"key":"k","type":"string","value":"v","ttl":-1,"size":56,"expiry":null}';
     expect(parseRecord(line)).to.deep.equal(parseRecord('{"key":"k","value":"v"}'));
   });
 

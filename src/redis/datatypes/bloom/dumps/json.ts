@@ -24,6 +24,7 @@ import {
 const INVALID = 'is not a Bloom filter with a "header" and its "blocks" in order';
 
 export const bloomJson: JsonForm = {
+  fields: { header: true, blocks: true },
   write(contents, textOf) {
     const [header, ...blocks] = rowsOf(contents);
     return {
@@ -51,8 +52,8 @@ function addBlocks(
 ): boolean {
   let previous = -1;
   for (const pair of blocks) {
-    const [start, text] = [pair].flat();
-    if (typeof start !== 'number' || start <= previous) return false;
+    const [start, text, ...rest] = [pair].flat();
+    if (typeof start !== 'number' || start <= previous || rest.length > 0) return false;
     const extent = extentAt(extents, start);
     const block = bytesOf(text);
     if (extent === undefined || typeof block === 'string') return false;

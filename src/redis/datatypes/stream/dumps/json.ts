@@ -10,6 +10,7 @@
  * and `deliveredAt`.
  */
 import { Failure } from '../../../../common/reply.ts';
+import type { KnownFields } from '../../../../common/util/json-fields.ts';
 import { integerOf } from '../../../resp/parse/integer.ts';
 import type { JsonForm } from '../../descriptor.ts';
 import { StreamBuilder, type WholeGroup, type WholeProducers, wholeStreamOf } from './contents.ts';
@@ -140,7 +141,8 @@ const producersOf = (producers: unknown, values: Values): WholeProducers => ({
   added: values.count(fieldOf(producers, 'added')),
   duplicates: values.count(fieldOf(producers, 'duplicates')),
   messages: values.list(fieldOf(producers, 'messages')).map((message) => {
-    const [producer, name, id] = values.list(message);
+    const [producer, name, id, ...rest] = values.list(message);
+    if (rest.length > 0) values.check('a message that has more than a producer, a name and an id');
     return { producer: values.text(producer), name: values.text(name), id: values.id(id) };
   }),
 });
@@ -169,4 +171,19 @@ const read: JsonForm['read'] = (stream, bytesOf, items) => {
   return values.complaint;
 };
 
-export const streamJson: JsonForm = { write, read };
+const FIELDS: KnownFields = {
+  entries: true,
+  lastId: true,
+  maxDeletedId: true,
+  entriesAdded: true,
+  groups: {
+    name: true,
+    lastId: true,
+    entriesRead: true,
+    consumers: { name: true, seenAt: true, activeAt: true },
+    pending: { id: true, consumer: true, deliveredAt: true, count: true, turn: true },
+  },
+  producers: { seconds: true, messagesMax: true, added: true, duplicates: true, messages: true },
+};
+
+export const streamJson: JsonForm = { fields: FIELDS, write, read };

@@ -20,7 +20,8 @@ export const suggestionsJson: JsonForm = {
   read(value, bytesOf, items) {
     if (!Array.isArray(value)) return INVALID;
     for (const triple of value) {
-      const [first, second, third] = [triple].flat() as unknown[]; // Each element is checked below.
+      const [first, second, third, ...rest] = [triple].flat() as unknown[]; // Each element is checked below.
+      if (rest.length > 0) return INVALID;
       const [text, payload] = [first, third].map(bytesOf);
       const score = typeof second === 'string' ? doubleOf(Buffer.from(second)) : undefined;
       if (!Buffer.isBuffer(text) || !Buffer.isBuffer(payload) || score === undefined || !isStorable(text))

@@ -30,6 +30,7 @@ const INVALID = 'is not a time series with "labels", "settings", and its "sample
 const NO_ROW: SortedRow = [EMPTY, EMPTY];
 
 export const seriesJson: JsonForm = {
+  fields: { labels: true, settings: true, source: true, rules: true, samples: true },
   write(contents, textOf) {
     const outline = new SeriesOutline();
     const samples = outline.add(contents);
@@ -71,8 +72,8 @@ function headRowOf(settings: Buffer, labels: readonly unknown[], bytesOf: BytesO
 }
 
 function sampleRowIn(pair: unknown): SortedRow {
-  const [time, text] = [pair].flat();
-  if (typeof time !== 'string' || typeof text !== 'string') return NO_ROW;
+  const [time, text, ...rest] = [pair].flat();
+  if (typeof time !== 'string' || typeof text !== 'string' || rest.length > 0) return NO_ROW;
   const timestamp = integerOf(Buffer.from(time));
   const value = /^-?nan$/i.test(text) ? NaN : doubleOf(Buffer.from(text));
   if (timestamp === undefined || timestamp < 0 || value === undefined) return NO_ROW;

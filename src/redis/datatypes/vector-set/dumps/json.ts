@@ -20,6 +20,7 @@ import {
 const INVALID = 'is not a vector set with a "header" and its "members"';
 
 export const vectorSetJson: JsonForm = {
+  fields: { header: true, members: true },
   write(contents, textOf) {
     const rows = rowsOf(contents);
     return {
@@ -38,7 +39,8 @@ export const vectorSetJson: JsonForm = {
     items.add(bytes);
     let withAttributes = 0;
     for (const pair of members) {
-      const [name, stored] = [pair].flat().map(bytesOf);
+      const [name, stored, ...rest] = [pair].flat().map(bytesOf);
+      if (rest.length > 0) return INVALID;
       if (!Buffer.isBuffer(name) || !Buffer.isBuffer(stored) || stored.length < vectorBytesOf(header))
         return INVALID;
       withAttributes += Number(stored.length > vectorBytesOf(header));
