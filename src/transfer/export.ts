@@ -2,8 +2,7 @@
  * Writes every library of functions, every search index and every key as NDJSON.
  *
  * The file appears under its name when it is complete. While a partition is lost, an export fails. An export is of one
- * instant, like a backup. If it loses a snapshot, that of a ring starts over, and that of a single partition goes on
- * after its last key.
+ * instant, like a backup. If it loses a snapshot, it starts over.
  */
 import { randomBytes } from 'node:crypto';
 
@@ -85,10 +84,12 @@ async function* recordsOf(context: Context, reading: Reading): AsyncGenerator<Re
   try {
     const { partitions } = await context.cluster.ring(context.call);
     const lost = new LostPartitions(context);
-    const plan = { backup: randomBytes(8).toString('hex'), partitions, lost, commands, resumes: true };
+    const plan = { backup: randomBytes(8).toString('hex'), partitions, lost, commands };
     isJoint = partitions > 1;
     const snapshots = isJoint ? new JointSnapshots(context, plan) : new ClusterSnapshots(context, plan);
     for await (const found of snapshots.records()) {
+      // The lines of a torn partition are already written, so the whole file must be begun again.
+      if (found === 'torn') throw new TornSnapshot();
       hasBegun = true;
       if (hasIndexes || !isCatalog(found)) yield found;
     }

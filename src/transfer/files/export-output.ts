@@ -75,7 +75,7 @@ export class ExportOutput implements RecordSink {
     return Promise.resolve();
   }
 
-  /** Drops the incomplete value. The source resumes after the last complete one. */
+  /** Drops the incomplete value, before a scan repeats all keys. */
   takeBack(): Promise<void> {
     return Promise.resolve(this.#forgetValue());
   }

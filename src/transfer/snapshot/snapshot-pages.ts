@@ -6,9 +6,8 @@
  * All databases must be read from the same snapshot. Otherwise a key that is moved between two of them could be missed.
  */
 import type { Args } from '../../client/args.ts';
-import { key, partition } from '../../common/ids.ts';
-import { slotOf, slotsOf } from '../../common/slot.ts';
-import type { KeyRecord } from '../../common/key-record.ts';
+import { partition } from '../../common/ids.ts';
+import { slotsOf } from '../../common/slot.ts';
 import type { SnapshotCommands } from './snapshot-commands.ts';
 import type { PipelineChunk } from '../pipeline.ts';
 import { RefusedError } from '../../client/errors.ts';
@@ -39,35 +38,22 @@ interface Source {
   readonly partitions: number;
   /** The snapshot's name. */
   readonly name: Buffer;
-  /** If given, reading resumes after this key. */
-  readonly after?: KeyRecord | undefined;
 }
 
 export async function* pagesOf(
   source: Source,
   databases: readonly number[] = [0],
 ): AsyncGenerator<PipelineChunk, void> {
-  const { commands, index, name, after } = source;
+  const { commands, index, partitions, name } = source;
+  const { first } = slotsOf(partition(index), partitions);
   for (const database of databases) {
-    for (let from: Args | undefined = startOf(source, database); from !== undefined;) {
+    for (let from: Args | undefined = [`${first}`]; from !== undefined;) {
       const page = await commands.read(index, name, from, database);
       if (page === undefined) throw new TornSnapshot();
       if (page.catalog.length > 0) yield { catalog: page.catalog };
-      if (database >= (after?.database ?? 0))
-        yield database === 0 ? page.records : page.records.map((record) => ({ database, ...record }));
+      yield database === 0 ? page.records : page.records.map((record) => ({ database, ...record }));
       from = page.rest;
       if (page.others.length > 0) yield* pagesOf(source, page.others);
     }
   }
-}
-
-/**
- * Where to start reading a database. If an interrupted attempt has already read all of it, start at its last slot: only
- * the last page is needed, since that page may list the other databases.
- */
-function startOf({ index, partitions, after }: Source, database: number): Args {
-  const { first, last } = slotsOf(partition(index), partitions);
-  const begun = after?.database ?? 0;
-  if (after === undefined || database > begun) return [`${first}`];
-  return database < begun ? [`${last}`] : [`${slotOf(key(after.key))}`, after.key];
 }

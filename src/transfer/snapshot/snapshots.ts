@@ -13,7 +13,6 @@
  * snapshot.
  */
 import { RefusedError } from '../../client/errors.ts';
-import type { KeyRecord } from '../../common/key-record.ts';
 import type { Context } from '../context.ts';
 import type { RecordBatch } from '../pipeline.ts';
 import { liveOwnersOf, type LostPartitions } from './lost-partitions.ts';
@@ -40,11 +39,6 @@ export interface SnapshotPlan {
   readonly commands: SnapshotCommands;
   /** With --salvage, collects the damaged partitions, from which only the intact data was read. */
   readonly salvaged?: Set<number> | undefined;
-  /**
-   * Whether to resume after the last complete key when a snapshot is lost. The partition's data is then no longer from
-   * one instant.
-   */
-  readonly resumes?: boolean;
 }
 
 export class ClusterSnapshots {
@@ -53,8 +47,6 @@ export class ClusterSnapshots {
   readonly #plan: SnapshotPlan;
   /** The unfinished partitions, each with its number of interrupted attempts. */
   readonly #left: Map<number, number>;
-  /** With `resumes`, the last complete key of each unfinished partition. */
-  readonly #lastKeys = new Map<number, KeyRecord>();
 
   constructor(context: Context, plan: SnapshotPlan) {
     this.#context = context;
@@ -96,14 +88,11 @@ export class ClusterSnapshots {
     const isSalvaged = salvaged !== undefined && (await commands.say('SALVAGE', index, name)) === 'SALVAGED';
     let isBegun = false;
     try {
-      const after = this.#lastKeys.get(index);
-      for await (const records of pagesOf({ commands, index, partitions, name, after })) {
+      for await (const records of pagesOf({ commands, index, partitions, name })) {
         isBegun = true;
-        if (!('catalog' in records)) this.#noteLastKey(index, records);
         yield records;
       }
       this.#left.delete(index);
-      this.#lastKeys.delete(index);
       if (isSalvaged) salvaged.add(index);
       yield 'whole';
     } catch (error) {
@@ -115,13 +104,6 @@ export class ClusterSnapshots {
       yield 'torn';
     }
     this.#backoff.renew();
-  }
-
-  #noteLastKey(index: number, records: readonly KeyRecord[]): void {
-    const last = records.findLast(({ goesOn }) => goesOn !== true);
-    if (this.#plan.resumes !== true || last === undefined) return;
-    this.#lastKeys.set(index, last);
-    this.#left.set(index, 0);
   }
 }
 

@@ -29,31 +29,36 @@ async function linesOf(parts: readonly ReturnType<typeof partOf>[]): Promise<rea
 }
 
 describe('export, from snapshots', () => {
-  it('has each key once, also in a pipe, if the snapshot of the only partition ends meanwhile', async () => {
+  it('begins again if the snapshot of the only partition ends meanwhile', async () => {
     const slaves = new Slaves();
     slaves.owners = [0];
     const names = ['{a}1', '{a}2', '{a}3', '{a}4'];
-    for (const name of names) slaves.put(name, 'v');
+    const values = ['old', 'new'];
+    slaves.onOpen = () => {
+      const value = values.shift();
+      for (const name of names) slaves.put(name, value);
+    };
     slaves.goneOnceAfter = '{a}2';
-    const { world, piped } = worldOf(slaves);
-    expect(await told(world, 'export', 'pipe')).to.include({ status: 0 });
-    const lines = piped.map((line) => JSON.parse(line.toString()));
-    expect(lines.map((line) => line.key ?? line)).to.deep.equal([
+    const { world, files } = worldOf(slaves);
+    expect(await told(world, 'export', 'f')).to.include({ status: 0 });
+    const lines = files.get('f private').toString().trim().split('\n');
+    expect(lines.map((line) => JSON.parse(line))).to.deep.equal([
       { export: 'begin' },
-      ...names,
+      ...names.map((key) => ({ key, value: 'new', encoding: 'utf8' })),
       { export: 'end', lines: 4 },
     ]);
-    expect(slaves.goneOnceAfter).to.equal(undefined);
   });
 
-  it("fails in a pipe, without its last line, if a ring's snapshot ends meanwhile", async () => {
-    const slaves = new Slaves();
-    for (const name of ['{a}1', '{a}2']) slaves.put(name, 'v');
-    slaves.goneOnceAfter = '{a}1';
-    const { world, piped } = worldOf(slaves);
-    expect(await told(world, 'export', 'pipe')).to.include({ status: 1 });
-    expect(piped.join()).to.include('{a}1').and.not.include('"end"');
-  });
+  for (const [whose, owners] of Object.entries({ 'a ring': [0, 1, 0, 1], 'one Redis': [0] }))
+    it(`fails in a pipe, without its last line, if a snapshot of ${whose} ends meanwhile`, async () => {
+      const slaves = new Slaves();
+      slaves.owners = owners;
+      for (const name of ['{a}1', '{a}2']) slaves.put(name, 'v');
+      slaves.goneOnceAfter = '{a}1';
+      const { world, piped } = worldOf(slaves);
+      expect(await told(world, 'export', 'pipe')).to.include({ status: 1 });
+      expect(piped.join()).to.include('{a}1').and.not.include('"end"');
+    });
 
   it('goes on by scan if a slave refuses a page, and ends with status 4', async () => {
     const slaves = new Slaves();
@@ -107,6 +112,28 @@ describe('import of an export', () => {
       world.files.set('f', lines.join('\n'));
       const { status, err } = await told(world, 'import', 'f');
       expect([status, ...err].join()).to.match(outcome);
+    });
+});
+
+describe('import of a record with an unknown field', () => {
+  const records = [
+    { key: 'a', value: 'v' },
+    { key: 'code', value: '4711', ttl: 600 },
+  ];
+  for (const [form, text] of Object.entries({
+    lines: records.map((record) => JSON.stringify(record)).join('\n'),
+    'an array': JSON.stringify(records),
+    'indented objects': records.map((record) => JSON.stringify(record, undefined, 2)).join('\n'),
+  }))
+    it(`stops in ${form}, unless the field is skipped`, async () => {
+      const outcomeOf = async (...options: readonly string[]): Promise<string> => {
+        const world = stringWorld(mapCluster());
+        world.files.set('f', text);
+        const { status, err } = await told(world, 'import', ...options, 'f');
+        return [status, ...err].join();
+      };
+      expect(await outcomeOf()).to.match(/^1,1 stored,stopped: .* has the unknown field "ttl"/);
+      expect(await outcomeOf('--skip-field', 'ttl')).to.equal('0,2 stored');
     });
 });
 
