@@ -55,6 +55,7 @@ export function scanMoverIn(context: Context, options: MoveInOptions): ScanMover
       wallMs,
       signal,
       skip: options.skip,
+      isForRedis: false,
     });
     return { source, target: new StoreDestination(own, writer, skippingIndexes(options.skip)) };
   });
@@ -73,6 +74,7 @@ export function scanMoverOut(context: Context, options: MoveOutOptions): ScanMov
       store: await RemoteStore.open(ownEndpoints(context), signal),
       listener: markers,
       skip: options.skip,
+      isForRedis: !other.isPiazza,
       wallMs: () => context.world.wallMs(),
       signal,
       awaitLastReports: () => markers.awaitReports(fenceId),

@@ -6,7 +6,7 @@ import type { Key } from '../../common/ids.ts';
 import type { Keyspace } from '../remote/keyspace.ts';
 import type { RemoteStore } from '../remote/store.ts';
 import { type Listener, RemoteTracking } from '../remote/tracking.ts';
-import { copiedValuesOf } from '../remote/copied-values.ts';
+import { copiedValuesOf, valuesForRedisOf } from '../remote/copied-values.ts';
 import type { RemoteKey } from '../remote/values.ts';
 import type { Pages, ScanSource } from './endpoints.ts';
 import type { CatalogItem } from '../../redis/dumps/indexes/catalog-item.ts';
@@ -18,6 +18,8 @@ export interface SourceOptions {
   readonly store: RemoteStore;
   readonly listener: Listener;
   readonly skip: readonly string[];
+  /** Whether the target is a Redis, which searches the graph in a vector set's payload. Piazza builds its own. */
+  readonly isForRedis: boolean;
   readonly wallMs: () => number;
   readonly signal: AbortSignal;
   /**
@@ -73,10 +75,10 @@ export class StoreSource implements ScanSource {
   }
 
   async *read(number: number, keys: readonly Key[]): AsyncGenerator<readonly RemoteKey[]> {
-    const { store, wallMs } = this.#options;
+    const { store, wallMs, isForRedis } = this.#options;
     const database = await store.database(number);
     if (database === undefined) yield keys.map((key) => ({ key, value: undefined }));
-    else yield* copiedValuesOf(database, keys, wallMs);
+    else yield* (isForRedis ? valuesForRedisOf : copiedValuesOf)(database, keys, wallMs);
   }
 
   async catalog(): Promise<readonly CatalogItem[]> {
