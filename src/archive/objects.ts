@@ -14,7 +14,8 @@
  */
 import { SLOTS } from '../common/ids.ts';
 import { type Checksum, checksumShape } from '../common/message/archive.ts';
-import { integer, list, number, optional, record, text } from '../common/wire/shape.ts';
+import { REDIS_VERSIONS, type RedisVersion } from '../common/redis-version.ts';
+import { integer, list, number, oneOf, optional, record, text } from '../common/wire/shape.ts';
 import type { Entry } from '../slave/log/entry.ts';
 import type { Interval } from './catalog.ts';
 
@@ -76,6 +77,8 @@ export interface Settings {
   readonly time: number;
   readonly users?: string | undefined;
   readonly libraries?: readonly string[] | undefined;
+  /** The cluster's `--redis-version`, if the archiver has learned it. */
+  readonly redisVersion?: RedisVersion | undefined;
 }
 
 export interface Head {
@@ -130,6 +133,7 @@ const settings = record<Settings>({
   time: whole,
   users: optional(words),
   libraries: optional(list(words, Infinity)),
+  redisVersion: optional(oneOf(...REDIS_VERSIONS)),
 });
 const frame = record<Frame>({
   partition: whole,

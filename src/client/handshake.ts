@@ -27,7 +27,8 @@ export function checkProtocol(greeting: Reply): void {
   throw new PiazzaError(OTHER_PROTOCOL, text, true);
 }
 
-function fieldOf(greeting: Reply, name: string): Reply {
+/** The value of a field in a reply to `HELLO`. */
+export function fieldOf(greeting: Reply, name: string): Reply {
   const fields = isList(greeting) ? greeting : [];
   const at = fields.findIndex((field) => Buffer.isBuffer(field) && field.toString() === name);
   return at < 0 ? undefined : fields[at + 1];

@@ -9,10 +9,13 @@
 import { randomBytes } from 'node:crypto';
 
 import { counted } from '../common/text/amounts.ts';
+import type { RedisVersion } from '../common/redis-version.ts';
+import { VERSION_FIELD } from '../redis/dumps/version-field.ts';
 import type { Family } from '../redis/rdb/header.ts';
 import { totalOf } from './cluster/databases.ts';
 import { librariesFor, NO_LIBRARIES } from './cluster/dumped-libraries.ts';
 import { usersField } from './cluster/dumped-users.ts';
+import { redisVersionOf } from './cluster/redis-version.ts';
 import type { Context } from './context.ts';
 import { BackupOutput, type Made } from './files/backup-output.ts';
 import { leftOut, type WithOmissions } from './omission.ts';
@@ -86,6 +89,7 @@ async function make(
   const total = await totalOf(context);
   const { partitions } = await context.cluster.ring(context.call);
   const { fields, libraries, omissions } = await settingsOf(context, options);
+  const version = await redisVersionOf(context);
   for (let tries = 1; ; tries += 1) {
     lost.forget();
     options.salvaged?.clear();
@@ -97,7 +101,7 @@ async function make(
       commands,
       salvaged: options.salvaged,
     };
-    const about = { ...aboutOf(context.world.wallMs(), partitions), ...fields };
+    const about = { ...aboutOf(context.world.wallMs(), partitions, version), ...fields };
     const sink = await context.world.openSink(path, true);
     try {
       const output = new BackupOutput(
@@ -145,10 +149,15 @@ async function settingsOf(context: Context, { hasUsers, hasFunctions }: BackupOp
 }
 
 /** The dump's auxiliary fields. Redis ignores the `piazza-` fields. */
-export const aboutOf = (nowMs: number, partitions: number): Readonly<Record<string, string>> => ({
+export const aboutOf = (
+  nowMs: number,
+  partitions: number,
+  version: RedisVersion | undefined,
+): Readonly<Record<string, string>> => ({
   'redis-ver': REDIS_VERSION,
   ctime: `${Math.floor(nowMs / 1_000)}`,
   'piazza-format': '1',
   'piazza-partitions': `${partitions}`,
   'piazza-time': `${nowMs}`,
+  ...(version !== undefined && { [VERSION_FIELD]: version }),
 });

@@ -14,7 +14,9 @@ import { UsageError } from '../client/errors.ts';
 import { nameOf } from './load/batches.ts';
 import { dumpComplaint, dumpRecords, newReader, usersIn } from './files/dump-file.ts';
 import { DumpedLibraries, librariesText } from './cluster/dumped-libraries.ts';
-import { addUsers } from './cluster/dumped-users.ts';
+import { restoreUsers } from './cluster/restored-users.ts';
+import { otherVersionOf } from './cluster/redis-version.ts';
+import { redisVersionIn } from '../redis/dumps/version-field.ts';
 import { findsKeys, hasKeys, isWritable } from './cluster/databases.ts';
 import { loadCatalog, indexesText } from './indexes/loading.ts';
 import { skipping } from './skipped-keys.ts';
@@ -46,7 +48,9 @@ export interface RestoreOptions {
   readonly skippedIndexes?: readonly string[];
   /** Whether keys may lose the protection of `BLESS`, with a warning. `isPartly` implies that. */
   readonly mayUnbless?: boolean;
-  /** Whether to add the users that are only in the dump. */
+  /** Whether search indexes may come into a cluster of another `--redis-version`, with a warning. */
+  readonly mayChangeVersion?: boolean;
+  /** Whether the dump's users are wanted, too. `finishUsers` restores them. */
   readonly users: boolean;
 }
 
@@ -94,6 +98,8 @@ export class Restore {
   #isTaken = false;
   /** The dump's users, which are added after all keys. */
   #users: Buffer | undefined;
+  /** Whether `run` has come to the end of the dump. */
+  #isAtEnd = false;
   #expired = 0;
   /** The error message if the second pass cannot read the whole file, although the first pass could. */
   #complaint: string | undefined;
@@ -112,14 +118,22 @@ export class Restore {
     const refusal =
       (await this.#loadCatalog(options)) ?? (await this.#libraries.load(this.#context, options.merge));
     if (refusal !== undefined) return [leftOut(`${refusal}; no key was restored`)];
+    await this.#compareVersions(options);
     this.#again = options.merge ?? this.#again;
     await this.#write(options, loader);
     const stop = await this.#report(loader, report);
     if (stop !== undefined) return [...this.#omissions, leftOut(stop)];
-    // Users are added last, so that they cannot log in and see a partial restore.
-    if (this.#reader.unknown === undefined && this.#users !== undefined)
-      await addUsers(this.#context, this.#users);
+    this.#isAtEnd = this.#reader.unknown === undefined;
     return this.#omissions;
+  }
+
+  /**
+   * Call this after all other commands. Users then cannot log in and see a partial restore, and it does no harm if
+   * this connection loses its rights.
+   */
+  async finishUsers({ merge }: RestoreOptions): Promise<readonly Omission[]> {
+    if (!this.#isAtEnd || this.#users === undefined) return [];
+    return restoreUsers(this.#context, this.#users, merge === 'keep');
   }
 
   /** Checks the dump without writing anything. */
@@ -209,6 +223,19 @@ export class Restore {
     this.#catalog = loaded.items;
     this.#omissions = [...this.#omissions, ...loaded.omissions];
     return undefined;
+  }
+
+  async #compareVersions({ mayChangeVersion = false }: RestoreOptions): Promise<void> {
+    const version = redisVersionIn(this.#reader.about);
+    if (version === undefined || !this.#catalog.some(isIndex)) return;
+    const other = await otherVersionOf(this.#context, this.#name, version);
+    if (other === undefined) return;
+    if (mayChangeVersion) this.#context.world.complain(other.text);
+    else
+      this.#omissions = [
+        ...this.#omissions,
+        { ...other, text: `${other.text}; --other-version accepts that` },
+      ];
   }
 
   #withIndexes(keys: number): string {

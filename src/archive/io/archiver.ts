@@ -10,6 +10,7 @@ import { durationText } from '../../common/text/amounts.ts';
 import { RefusedError } from '../../client/errors.ts';
 import { showsNoLibraries, textsOf } from '../../transfer/cluster/dumped-libraries.ts';
 import { usersOf } from '../../transfer/cluster/dumped-users.ts';
+import { redisVersionOf } from '../../transfer/cluster/redis-version.ts';
 import type { Context } from '../../transfer/context.ts';
 import { leftOut, type Omission, unverified } from '../../transfer/omission.ts';
 import { ArchiveError } from '../error.ts';
@@ -284,6 +285,7 @@ export class Archiver {
         ? (await this.#unlessRefused('users', usersOf(context)))?.toString('latin1')
         : undefined,
       libraries: hasFunctions ? await this.#unlessRefused('functions', librariesOf(context)) : undefined,
+      redisVersion: await redisVersionOf(context),
     }));
     const { time, ...before } = this.#settings ?? { time: undefined };
     const text = JSON.stringify(found);

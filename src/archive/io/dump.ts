@@ -120,7 +120,8 @@ function write(
   { family, hasUsers, hasFunctions }: DumpOptions,
 ): Promise<Made> {
   const { tables, settings } = replay;
+  const { redisVersion } = settings;
   const users = hasUsers ? settings.users : undefined;
   const libraries = hasFunctions ? settings.libraries : undefined;
-  return writeTables(reader, sink, { store, tables, at, family, users, libraries });
+  return writeTables(reader, sink, { store, tables, at, family, users, libraries, redisVersion });
 }

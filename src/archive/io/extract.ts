@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { UsageError } from '../../client/errors.ts';
+import type { RedisVersion } from '../../common/redis-version.ts';
 import { StoreFailure } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { readOffline } from '../../slave/io/store/read-offline.ts';
@@ -26,6 +27,8 @@ const PART = { records: 4_096, bytes: 4 << 20 };
 interface ExtractOptions extends DumpFile {
   /** If given, the directory must have a member of each partition, and the dump gets the functions. */
   readonly whole?: WholeCopy;
+  /** The cluster's `--redis-version`, which a slave's store does not tell. */
+  readonly redisVersion?: RedisVersion;
 }
 
 /** `from` is the data directory (`--dir`) of a `piazza-server` or a `slave-server`. */
@@ -34,7 +37,7 @@ export async function extract(
   from: string,
   options: ExtractOptions,
 ): Promise<Made> {
-  const { family, whole } = options;
+  const { family, whole, redisVersion } = options;
   const places = [join(from, 'piazza-server', 'slave'), join(from, 'slave'), from];
   const dir = places.find((place) => existsSync(join(place, 'data.mdb')));
   if (dir === undefined)
@@ -50,7 +53,14 @@ export async function extract(
       });
       store.transact(() => rollForward(store, tables));
       const at = Math.max(0, ...tables.map(({ stamp }) => stamp));
-      return writeTables(context, sink, { store, tables, at, family, libraries: whole?.libraries });
+      return writeTables(context, sink, {
+        store,
+        tables,
+        at,
+        family,
+        redisVersion,
+        libraries: whole?.libraries,
+      });
     });
     await sink.finish();
     return made;

@@ -20,7 +20,7 @@ import { backupPageOf } from '../../slave/serving/backup/backup-page.ts';
 
 export type ScratchTable = Pick<Replay['tables'][number], 'id' | 'aheadMs' | 'stamp' | 'count'>;
 
-interface Tables extends Pick<Settings, 'users' | 'libraries'> {
+interface Tables extends Pick<Settings, 'users' | 'libraries' | 'redisVersion'> {
   readonly store: Scratch;
   readonly tables: readonly ScratchTable[];
   readonly at: number;
@@ -30,7 +30,7 @@ interface Tables extends Pick<Settings, 'users' | 'libraries'> {
 export async function writeTables(context: ProgressContext, sink: Sink, dumped: Tables): Promise<Made> {
   const { store, tables, at, family } = dumped;
   const users = dumped.users === undefined ? {} : { [USERS_FIELD]: Buffer.from(dumped.users, 'latin1') };
-  const about = { ...aboutOf(at, tables.length), ...users };
+  const about = { ...aboutOf(at, tables.length, dumped.redisVersion), ...users };
   const libraries = dumped.libraries?.map((text) => Buffer.from(text, 'latin1')) ?? [];
   const deps = {
     onWritten: () => Promise.resolve(),

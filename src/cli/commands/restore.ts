@@ -32,9 +32,15 @@ export const restore: Command = (parser, run) =>
           describe: 'take only the keys that match this pattern, as in KEYS',
         })
         .options(SKIP_INDEX_OPTION)
+        .option('other-version', {
+          type: 'boolean',
+          describe:
+            'accept that searches give other results, because the cluster has another --redis-version',
+        })
         .option('users', {
           type: 'boolean',
-          describe: 'also add the users that are in the backup, but not in the cluster',
+          describe:
+            'also add the users of the backup, and give its rules to a user default that is open to everybody',
         })
         .option('check', {
           type: 'boolean',
@@ -56,12 +62,14 @@ export const restore: Command = (parser, run) =>
             isStringsOnly: stringsOnly === true,
             match: pattern,
             skippedIndexes: global['skip-index']?.map(plainArg) ?? [],
+            mayChangeVersion: global['other-version'] === true,
             users,
           };
           if (check) return await work.check(options, reportOf(context));
-          return await watchingEviction(context, merge === undefined, () =>
+          const omissions = await watchingEviction(context, merge === undefined, () =>
             work.run(options, reportOf(context)),
           );
+          return [...omissions, ...(await work.finishUsers(options))];
         } finally {
           await source.close();
         }

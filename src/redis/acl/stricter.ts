@@ -22,6 +22,21 @@ export const sharedRights = (a: User, b: User): Rights => ({
   selectors: sharedSelectors(a, b),
 });
 
+/** Whether `b` allows all that `a` does, whatever their passwords are. In doubt, it does not. */
+export const isWithin = (a: User, b: User): boolean =>
+  !a.isOn ||
+  (b.isOn &&
+    a.grants.every((one) => one.allowed.size === 0 || b.grants.some((other) => isGrantWithin(one, other))));
+
+const isGrantWithin = (a: Grant, b: Grant): boolean =>
+  a.keys.every((one) => b.keys.some((other) => isPatternWithin(one, other))) &&
+  a.channels.every((one) => b.channels.some((other) => narrower(one, other) === one)) &&
+  [...a.allowed].every((name) => allows(b, name)) &&
+  (a.databases?.every((database) => hasDatabase(b, database)) ?? b.databases === undefined);
+
+const isPatternWithin = (a: KeyPattern, b: KeyPattern): boolean =>
+  narrower(a.glob, b.glob) === a.glob && (b.mayRead || !a.mayRead) && (b.mayWrite || !a.mayWrite);
+
 /** The maximum number of differing selectors per definition that are intersected. Any others are dropped. */
 const COMPARED_MAX = 8;
 

@@ -19,6 +19,7 @@ import { type Format, formatIn, isBlessing, isLater, OPENING_BYTES, VERSIONS } f
 import { nonsense, readLength, readString, skipString } from '../rdb/strings.ts';
 import { Templates } from '../rdb/templates.ts';
 import { USERS_FIELD } from './users-field.ts';
+import { VERSION_FIELD } from './version-field.ts';
 import { many, row, skipLength } from '../rdb/values/encoding.ts';
 import { skipKeyMetadata } from '../rdb/values/module.ts';
 import { type DumpValue, isType, type Limits, readValue } from './value-reader.ts';
@@ -105,10 +106,12 @@ const BASE_FIELD = 'aof-base';
 const STREAM_DATABASE_FIELD = 'repl-stream-db';
 
 /** The fields that tell how recent a dump is, and which version wrote it. */
-const ABOUT_FIELDS = ['ctime', 'repl-id', 'repl-offset', 'piazza-time', 'redis-ver'];
+const ABOUT_FIELDS = ['ctime', 'repl-id', 'repl-offset', 'piazza-time', 'redis-ver', VERSION_FIELD];
 const ABOUT_BYTES_MAX = 64;
 
-const FIELD_NAME_BYTES_MAX = Math.max(USERS_FIELD.length, INDEXES_FIELD.length, STREAM_DATABASE_FIELD.length);
+const FIELD_NAME_BYTES_MAX = Math.max(
+  ...[USERS_FIELD, INDEXES_FIELD, STREAM_DATABASE_FIELD, ...ABOUT_FIELDS].map(({ length }) => length),
+);
 
 const IS_BASE =
   'is only the base of an append-only directory, without the writes since then (redis-cli --rdb gets a whole dump)';

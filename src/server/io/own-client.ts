@@ -29,6 +29,7 @@ const ALL_KEYS: RestoreOptions = {
   isStringsOnly: false,
   match: undefined,
   mayUnbless: true,
+  mayChangeVersion: true,
   users: false,
 };
 

@@ -22,6 +22,7 @@ export class Slaves {
   readonly data = new Map<string, Buffer>();
   readonly said: string[] = [];
   users: Reply = [Buffer.from('user default on nopass ~* &* +@all')];
+  version = '7.4.0';
   functions: readonly string[] = [];
   /** Answers instead of a page, by the number of the READ. */
   readonly instead = new Map<number, Reply>();
@@ -52,11 +53,16 @@ export class Slaves {
     this.data.set(name, Buffer.from(value));
   }
 
-  #answer([first, second, arg, index, name = '', ...rest]: Args): Reply {
-    const [from, after] = rest;
+  #answer(args: Args): Reply {
+    const [first, second] = args;
+    if (first === 'HELLO') return [Buffer.from('version'), Buffer.from(this.version)];
     if (first === 'ACL') return this.users;
     if (first === 'FUNCTION') return dumpOf(this.functions);
-    if (second === 'CUT') return this.#cut();
+    return second === 'CUT' ? this.#cut() : this.#answerForSnapshot(args);
+  }
+
+  #answerForSnapshot([, , arg, index, name = '', ...rest]: Args): Reply {
+    const [from, after] = rest;
     this.said.push(`${String(arg)} ${String(index)}`);
     if (arg === 'OPEN') return this.#open();
     if (arg === 'TAKE') return this.#refusalOf(arg) ?? this.#take(rest.map(Number));

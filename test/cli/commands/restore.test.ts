@@ -87,14 +87,15 @@ describe('restore', () => {
   });
 
   it('adds the users that are only in the backup, after the keys, if it is told to', async () => {
-    const lines = '\0user default on #11 +@all\nuser app on #22 ~app:* -@all +get';
+    const open = [Buffer.from('user default on nopass ~* &* +@all')];
+    const lines = '\0user default on nopass ~* &* +@all\nuser app on #22 ~app:* -@all +get';
     const dump = dumpOf(250, 'piazza-users', lines, 0, 'a', '1');
     const asked: string[] = [];
     const there = mapCluster({
       command: (args, options) => {
         asked.push(args.join(' '));
         if (args[0] === 'DBSIZE') return emptySize(options);
-        return Promise.resolve(args[1] === 'USERS' ? [Buffer.from('default')] : OK);
+        return Promise.resolve(args[1] === 'LIST' ? open : OK);
       },
     });
     const { status, err } = await restored(dump, there, ['--users']);
@@ -103,7 +104,7 @@ describe('restore', () => {
       ['restored 1 key; 0 refused', 'added 1 user; 1 kept as they were'],
     ]);
     const setUser = 'ACL SETUSER app on #22 ~app:* -@all +get';
-    expect(asked).to.deep.equal(['PIAZZA KEYSPACE', 'DBSIZE', 'DBSIZE', 'SET a 1', 'ACL USERS', setUser]);
+    expect(asked).to.deep.equal(['PIAZZA KEYSPACE', 'DBSIZE', 'DBSIZE', 'SET a 1', 'ACL LIST', setUser]);
 
     asked.length = 0;
     await restored(dump, there);
@@ -115,7 +116,7 @@ describe('restore', () => {
           ? emptySize(options)
           : arg === 'SETUSER'
             ? Promise.reject(new RefusedError('NOPERM', 'may not'))
-            : Promise.resolve(arg === 'USERS' ? [Buffer.from('default')] : OK),
+            : Promise.resolve(arg === 'LIST' ? open : OK),
     });
     const refused = await restored(dump, refusing, ['--users']);
     expect([refused.status, refused.err.slice(1)]).to.deep.equal([

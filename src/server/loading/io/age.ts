@@ -7,7 +7,8 @@ import { newSkimmingReader } from '../../../transfer/files/dump-file.ts';
 import type { Age } from '../../../common/dump-load.ts';
 import { checksum } from '../../../common/util/checksum.ts';
 import { DumpError } from '../../../redis/rdb/dump-error.ts';
-import { isRedis8 } from '../../../common/redis-version.ts';
+import { REDIS_8 } from '../../../common/redis-version.ts';
+import { redisVersionIn } from '../../../redis/dumps/version-field.ts';
 
 const END_BYTES = 4_096;
 
@@ -41,7 +42,7 @@ export async function ageOf(paths: readonly string[], isAppendOnly: boolean): Pr
     changedAt,
     print: files.reduce((sum, { size, last }) => checksum(last, checksum(Buffer.from(`${size}`), sum)), 0),
     bytes: sizeOf(files, hasKeys || hasCommands),
-    ...(isRedis8(about.get('redis-ver')) && { isOfRedis8: true }),
+    ...(redisVersionIn(about) === REDIS_8 && { isOfRedis8: true }),
     // Ignore an AOF's replication id. Its base may be a replica's dump, while later commands came from another master.
     ...(isAppendOnly ? { isRewritten: true } : historyIn(about)),
   };
