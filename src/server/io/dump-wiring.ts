@@ -25,6 +25,7 @@ export function keepClientsOut(started: Started): void {
   dataset.isDumpPending = files.arePending;
   saves.attach({
     clients: slave.clients,
+    files,
     job: () => backupJobOf(started),
     client: (signal) => clientOf(started, signal),
     onDump: () => endLoading(started),
@@ -47,12 +48,27 @@ export async function untilLoaded(started: Started): Promise<void> {
     onFilled: () => void (changes = forDumps.changes()),
     client: () => clientOf(started, rest.signal),
   });
+  rest.files.unwritten.watch(newWriteDetector(slave));
   await saves.begin({ isNew: rest.files.isNew, wasPending: rest.files.arePending, isLoaded, changes });
   dataset.isDumpPending = false;
 }
 
+/** Tells whether the slave has applied a write. A cluster that has decided what to load counts as written, too. */
+function newWriteDetector(slave: RunningSlave): () => boolean {
+  const { dataset, forDumps } = slave.clients;
+  let asked: number | undefined;
+  return () => {
+    if (dataset.dump !== undefined) return true;
+    // The statistics take system calls, so an idle server does not ask for them.
+    const changes = forDumps.changes();
+    if (changes === asked) return false;
+    asked = changes;
+    return (slave.stats?.usage.appliedRecords ?? 0) > 0;
+  };
+}
+
 /**
- * Records in the cluster that no dump may be loaded any more; called when this server writes a dump. Otherwise a server
+ * Records in the cluster that no dump may be loaded any more; called before this server publishes a dump. Otherwise a server
  * that lost its data folder would mistake its own dump for one from Redis, and load it if the cluster happened to be
  * empty (S3). A refused request is repeated with the next dump.
  */

@@ -165,6 +165,27 @@ describe('append-only files beside a Redis', () => {
     expect(readFileSync(join(dir, 'dump.rdb.before-piazza'), 'utf8')).to.equal('the backup');
   });
 
+  it('keep the last dump if it was copied back, or is disowned', async () => {
+    const places = { dir, home: dir, dbfilename: 'dump.rdb', appendfilename: 'a', appenddirname: 'own' };
+    const kept: string[] = [];
+    const files = new SavedFiles(places, 'store', {
+      onKept: (_, name) => kept.push(readFileSync(name, 'utf8')),
+      checkRoom: () => Promise.resolve(),
+    });
+    const save = async (dump: string): Promise<void> => {
+      writeFileSync(files.temporary, dump);
+      await files.publish({ dump: true, appendOnly: true });
+      await files.removeTemporary();
+    };
+    await save('replaced');
+    await save('copied back');
+    utimesSync(join(dir, 'dump.rdb'), 1_000, 1_000);
+    await save('disowned');
+    await files.disownDump();
+    await save('the last');
+    expect(kept).to.deep.equal(['copied back', 'disowned']);
+  });
+
   it('share no file with the dump, over which a backup may be copied', async () => {
     const places = { dir, home: dir, dbfilename: 'dump.rdb', appendfilename: 'a', appenddirname: 'aof' };
     const files = new SavedFiles(places, 'store', {

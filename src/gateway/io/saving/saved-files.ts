@@ -1,16 +1,18 @@
 /**
  * Moves a new dump into place. A file that it would replace is kept under a backup name, unless that file is an earlier
- * dump of this same store (this server's database). Files from any other source are called "foreign".
+ * dump of this same store (this server's database). Any other file is called "foreign", and so is a dump of this store
+ * that somebody has copied back.
  *
  *     dump.rdb                           the dump
  *     appendonlydir/                     a manifest, and the same dump as its base; before Redis 7 only appendonly.aof
  *     dump.rdb.before-piazza, …          backups of foreign files
- *     saved, in the server's own folder  the store's id, and the length and checksum of each dump that it wrote
+ *     saved, in the server's own folder  the store's id, and the length, checksum and time of each dump that it wrote
  *
  * Invariants
  *   1. Each target path holds either a complete new dump or its previous content.
  *   2. A file that is not listed in `saved` has its backup name on disk before it loses its original name.
- *   3. A dump is listed in `saved` before it is moved into place, so a crash never makes it look foreign.
+ *   3. A dump is listed in `saved` before it is moved into place, so a crash never makes it look foreign. Its time is
+ *      added afterwards, since a copy has another.
  *   4. Servers with another `appendfilename` may share the folder. Their files stay where they are.
  *   5. Hard links between these paths are only temporary, since `cp backup dump.rdb`, or a Redis that appends, would
  *      change both linked files.
@@ -113,6 +115,11 @@ export class SavedFiles {
     }
   }
 
+  /** Makes the dump a foreign file, which is not replaced without a backup. */
+  async disownDump(): Promise<void> {
+    await this.#list(await this.#ownAmong(this.#appendOnlyPaths));
+  }
+
   /**
    * Detects from the dumps in the directory whether Piazza has replaced a Valkey. New dumps must be readable by the
    * server that a user would return to, and Redis and Valkey cannot read each other's hashes with expiring fields.
@@ -135,11 +142,16 @@ export class SavedFiles {
 
   /** Moves the dump into place. The temporary file must be complete and on disk. */
   async publish({ dump, appendOnly }: Targets): Promise<void> {
-    await this.#list();
+    const paths = [this.#dump, ...this.#appendOnlyPaths];
+    await this.#list([...(await this.#ownAmong(paths)), await fingerprintOf(this.temporary)]);
     if (dump) await this.#replace(this.#dump);
     if (appendOnly) await this.#publishAppendOnly();
     // Unlist the replaced dumps: if one is put back later, it is somebody's backup and must be kept.
-    await this.#list();
+    await this.#list(await this.#ownAmong(paths));
+  }
+
+  get #appendOnlyPaths(): readonly string[] {
+    return [this.#single, join(this.#folder, this.#baseName)];
   }
 
   async #publishAppendOnly(): Promise<void> {
@@ -255,7 +267,8 @@ export class SavedFiles {
   }
 
   /**
-   * The fingerprints of this store's dumps. Another store's dumps do not count: they may be the last copy of some data.
+   * The fingerprints of this store's dumps, with or without their times. Another store's dumps do not count: they may be
+   * the last copy of some data.
    */
   async #own(): Promise<readonly string[]> {
     const text = await unlessAbsent(readFile(join(this.#places.home, 'saved'), 'utf8'));
@@ -264,21 +277,25 @@ export class SavedFiles {
   }
 
   async #isOwn(path: string): Promise<boolean> {
-    const fingerprint = await fingerprintOf(path);
-    return fingerprint !== undefined && (await this.#own()).includes(fingerprint);
+    return (await this.#ownAmong([path])).length > 0;
   }
 
-  async #list(): Promise<void> {
-    const { home } = this.#places;
+  /** The fingerprints, with their times, of those files that this store has written. */
+  async #ownAmong(paths: readonly string[]): Promise<readonly string[]> {
     const own = await this.#own();
-    const named = await Promise.all(
-      [this.#dump, this.#single, join(this.#folder, this.#baseName)].map(fingerprintOf),
-    );
-    const lines = [
-      this.#store,
-      await fingerprintOf(this.temporary),
-      ...new Set(own.filter((one) => named.includes(one))),
-    ];
+    const found: string[] = [];
+    for (const path of paths) {
+      const fingerprint = await fingerprintOf(path);
+      if (fingerprint === undefined) continue;
+      const timed = `${fingerprint} ${Math.floor((await stat(path)).mtimeMs)}`;
+      if (own.includes(timed) || own.includes(fingerprint)) found.push(timed);
+    }
+    return found;
+  }
+
+  async #list(fingerprints: readonly (string | undefined)[]): Promise<void> {
+    const { home } = this.#places;
+    const lines = [this.#store, ...fingerprints];
     await writeFile(join(home, 'saved.new'), lines.join('\n'), { flush: true });
     await rename(join(home, 'saved.new'), join(home, 'saved'));
     await flush(home);

@@ -214,6 +214,11 @@ export class Saver implements Saving {
     return this.#deps.changes() > this.#written.changes || this.#deps.machines > 1;
   }
 
+  /** Whether SHUTDOWN NOSAVE was given, and the dump may lack changes. Ask before `stop`. */
+  get isLeftUnsaved(): boolean {
+    return this.#isNosave && (this.#deps.changes() > this.#saved.changes || this.#deps.machines > 1);
+  }
+
   get lastTargets(): Targets {
     return this.#targetsOf(new Set(['stop']));
   }

@@ -6,6 +6,7 @@ import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync 
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
+import { isEmpty } from '../../../common/dump-load.ts';
 import type { Log } from '../../../common/io/log.ts';
 import { codeOf, messageOf } from '../../../common/util/thrown.ts';
 import { isPartOf, MANIFEST_ENDING } from '../../../redis/dumps/aof-names.ts';
@@ -57,6 +58,12 @@ export const noteStop = (home: string, log: Pick<Log, 'warn'>): Promise<void> =>
   );
 
 export const forgetStop = (home: string): void => rmSync(join(home, STOPPED), { force: true });
+
+/** Whether the files can be read, and have keys, functions or commands. */
+export async function hasContent(path: string, isAppendOnly: boolean): Promise<boolean> {
+  const found = await ageIfReadable(path, isAppendOnly);
+  return found !== undefined && !isEmpty(found.age);
+}
 
 const textOf = (path: string): string | undefined =>
   existsSync(path) ? readFileSync(path, 'utf8') : undefined;

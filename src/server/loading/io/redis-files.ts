@@ -5,7 +5,7 @@
  * A server counts as new while it has the marker file `dump-pending`. The marker is written before the server's stores,
  * and removed once the cluster has decided what to load (`dump-loading.ts`). So the server is still new after a failed
  * or killed start. That matters: a first start often fails because Redis still holds the port, and Redis writes its
- * dump only when it stops.
+ * dump only when it stops. A server that was never written to is new again if it finds files (`unwritten-mark.ts`).
  */
 import { closeSync, existsSync, fsyncSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -14,7 +14,8 @@ import { PARTITIONS_PRESET } from '../../../common/partition-count.ts';
 import { CommandNames } from '../../../redis/commands/command-names.ts';
 import type { Setup } from '../../config/setup.ts';
 import { appendOnlyIn, checkAppendOnly, type CheckedAof } from './append-only.ts';
-import { forgetStop, noteLoaded, fingerprintOfFiles, refuseLaterFiles } from './later-files.ts';
+import { forgetStop, noteLoaded, fingerprintOfFiles, hasContent, refuseLaterFiles } from './later-files.ts';
+import { UnwrittenMark } from './unwritten-mark.ts';
 
 const MARK = 'dump-pending';
 
@@ -32,6 +33,8 @@ export interface FoundFiles {
   readonly ignored: string | undefined;
   /** The machine whose files the operator has chosen. */
   readonly loadFrom: string | undefined;
+  /** The path of the files that a server that was never written to would load if it started now. */
+  readonly findPutBack: () => Promise<string | undefined>;
 }
 
 export interface RedisFiles extends FoundFiles {
@@ -39,6 +42,7 @@ export interface RedisFiles extends FoundFiles {
   readonly arePending: boolean;
   /** Whether the machine is new, and knows of files: its own, or those that `--load-from` names. */
   readonly areExpected: boolean;
+  readonly unwritten: UnwrittenMark;
   /** Marks the machine as no longer new. Call it once the files are loaded or will never be. */
   settle(): void;
 }
@@ -51,29 +55,56 @@ const hasNoParts = (home: string): boolean =>
  * the server must not start.
  */
 export async function findRedisFiles(setup: Setup, home: string): Promise<FoundFiles> {
-  const { config, redis, workDir } = setup;
-  const filesIn = (dir: string) => {
+  const isFirst = hasNoParts(home) || existsSync(join(home, MARK));
+  const putBack = !isFirst && new UnwrittenMark(home).isSet ? await putBackOf(setup) : undefined;
+  const { dir, path, logged, ignored } = putBack ?? choiceAmong(placesOf(setup), setup);
+  const isNew = isFirst || putBack !== undefined;
+  if (!isNew && path !== undefined) await refuseLaterFiles(path, path === logged, home);
+  const findPutBack = async (): Promise<string | undefined> => (await putBackOf(setup))?.path;
+  const found = { dir, isNew, path, ignored, findPutBack, loadFrom: setup.config.loadFrom };
+  if (!isNew || logged === undefined) return { ...found, appendOnly: undefined, fingerprint: undefined };
+  const appendOnly = await check(logged, setup);
+  return { ...found, appendOnly, fingerprint: await fingerprintOfFiles(logged) };
+}
+
+/** A directory, with the paths of its dump and of its append-only data. */
+interface FilesPlace {
+  readonly dir: string;
+  readonly dump: string | undefined;
+  readonly log: string | undefined;
+}
+
+/** `logged` is `path` if that is append-only data. */
+type ChosenFiles = Pick<FoundFiles, 'dir' | 'path' | 'ignored'> & { readonly logged: string | undefined };
+
+const placesOf = ({ config, redis, workDir }: Setup): readonly FilesPlace[] =>
+  [resolve(config.dir), workDir].map((dir) => {
     const dump = join(dir, redis.dbfilename);
     return {
       dir,
       dump: redis.dbfilename !== '' && existsSync(dump) ? dump : undefined,
       log: appendOnlyIn(dir, redis),
     };
-  };
-  const { dir, dump, log } =
-    [resolve(config.dir), workDir].map(filesIn).find((one) => (one.dump ?? one.log) !== undefined) ??
-    filesIn(workDir);
-  const isNew = hasNoParts(home) || existsSync(join(home, MARK));
+  });
+
+function choiceAmong(places: readonly FilesPlace[], { redis, workDir }: Setup): ChosenFiles {
+  const { dir = workDir, dump, log } = places.find((one) => (one.dump ?? one.log) !== undefined) ?? {};
   // Even without an `appendonly` line, CONFIG SET may have enabled the AOF. So if there is no dump, load the AOF rather
   // than start empty.
   const isLogged = redis.appendonly === 'yes' || (redis.appendonly === '' && dump === undefined);
   const [logged, ignored] = isLogged ? [log, undefined] : [undefined, log];
-  const path = logged ?? dump;
-  if (!isNew && path !== undefined) await refuseLaterFiles(path, path === logged, home);
-  const found = { dir, isNew, path, ignored, loadFrom: config.loadFrom };
-  if (!isNew || logged === undefined) return { ...found, appendOnly: undefined, fingerprint: undefined };
-  const appendOnly = await check(logged, setup);
-  return { ...found, appendOnly, fingerprint: await fingerprintOfFiles(logged) };
+  return { dir, logged, ignored, path: logged ?? dump };
+}
+
+/** Passes over empty files, since a server that was never written to saves such files itself. */
+async function putBackOf(setup: Setup): Promise<ChosenFiles | undefined> {
+  const unlessEmpty = async (path: string | undefined, isAppendOnly: boolean): Promise<string | undefined> =>
+    path !== undefined && (await hasContent(path, isAppendOnly)) ? path : undefined;
+  const places: FilesPlace[] = [];
+  for (const { dir, dump, log } of placesOf(setup))
+    places.push({ dir, dump: await unlessEmpty(dump, false), log: await unlessEmpty(log, true) });
+  const chosen = choiceAmong(places, setup);
+  return chosen.path === undefined ? undefined : chosen;
 }
 
 function check(path: string, { config, redis }: Setup): Promise<CheckedAof> {
@@ -88,23 +119,26 @@ function check(path: string, { config, redis }: Setup): Promise<CheckedAof> {
   });
 }
 
-/** Writes the marker into `home` if the server is new. Call this before the slave and coordination server start. */
+/** Writes the markers into `home` if the server is new. Call this before the slave and coordination server start. */
 export function redisFilesOf(found: FoundFiles, home: string): RedisFiles {
   const mark = join(home, MARK);
+  const unwritten = new UnwrittenMark(home);
+  const arePending = found.isNew && found.path !== undefined;
   forgetStop(home);
   if (hasNoParts(home)) {
     writeFileSync(mark, '');
+    unwritten.set();
     flush(home);
   }
   const settle = (): void => {
-    if (!existsSync(mark)) return;
+    if (!found.isNew) return;
     if (found.fingerprint !== undefined) noteLoaded(home, found.fingerprint);
-    rmSync(mark);
+    if (arePending) unwritten.remove();
+    rmSync(mark, { force: true });
     flush(home);
   };
-  const arePending = found.isNew && found.path !== undefined;
   const areExpected = arePending || (found.isNew && found.loadFrom !== undefined);
-  return { ...found, arePending, areExpected, settle };
+  return { ...found, arePending, areExpected, unwritten, settle };
 }
 
 function flush(folder: string): void {

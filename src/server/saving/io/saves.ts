@@ -16,13 +16,15 @@ import { messageOf } from '../../../common/util/thrown.ts';
 import { type BackupJob, type DumpFile, writeDumpFile } from '../../../gateway/io/backup-child.ts';
 import { Publisher } from '../../../gateway/io/saving/publishing.ts';
 import type { Places, SavedFiles } from '../../../gateway/io/saving/saved-files.ts';
-import { Saver } from '../../../redis/frontend/saving/saver.ts';
+import { Saver, type Targets } from '../../../redis/frontend/saving/saver.ts';
 import { pointsIn } from '../../../redis/frontend/saving/schedule.ts';
 import type { Live } from '../../../redis/settings/settings.ts';
 import type { RunningSlave } from '../../../slave/io/running-slave.ts';
 import type { WholeCopy } from '../../../slave/serving/backup/whole-copy.ts';
 import type { RedisSettings } from '../../config/redis-settings.ts';
 import type { OwnClient } from '../../io/own-client.ts';
+import { hasContent } from '../../loading/io/later-files.ts';
+import type { RedisFiles } from '../../loading/io/redis-files.ts';
 import { writeStoreDump } from './store-dump.ts';
 
 /** How long the cluster may be silent during the dump at shutdown: longer than a usual failover. */
@@ -38,9 +40,10 @@ const READABLE_MS = 10_000;
 /** The server components that dumps need. They are attached later, since they start after `Saves` is created. */
 export interface SaveDeps {
   readonly clients: RunningSlave['clients'];
+  readonly files: Pick<RedisFiles, 'unwritten' | 'findPutBack'>;
   readonly job: () => BackupJob;
   readonly client: (signal: AbortSignal) => OwnClient;
-  /** Called before each dump. */
+  /** Called before a dump gets its name, unless the store was never written to. */
   readonly onDump: () => Promise<void>;
 }
 
@@ -61,6 +64,11 @@ interface Options {
   readonly log: Log;
 }
 
+/** Refuses an empty dump in the place of files that the next start loads. The stop needs no such dump. */
+class WaitingFiles extends Error {
+  override readonly name = 'WaitingFiles';
+}
+
 export class Saves {
   readonly saver: Saver;
   readonly #options: Options;
@@ -71,6 +79,8 @@ export class Saves {
   #ended: Promise<void> | undefined;
   /** While the shutdown dump is owed: the instant before which it must have every write. */
   #owedSince: Instant | undefined;
+  /** Whether SHUTDOWN NOSAVE has left changes out of the dump, which is how a Redis is taken back to its dump. */
+  #isDumpWanted = false;
 
   constructor(options: Options) {
     const { places, redis, machines, log } = options;
@@ -92,9 +102,7 @@ export class Saves {
       write: (targets, isLast, then) => {
         const stopping = new AbortController();
         const signal = AbortSignal.any([stopping.signal, this.#unreadable.signal]);
-        this.#ended = this.#publisher
-          .attempt(targets, signal, (file) => this.#write(file, isLast, signal))
-          .then(then);
+        this.#ended = this.#attempt(targets, isLast, signal).then(then);
         return () => stopping.abort();
       },
       pauseWrites: () => this.#source?.clients.forDumps.pauseWrites() ?? (() => undefined),
@@ -131,6 +139,8 @@ export class Saves {
       (one) => one === `shutdown-on-${why.toLowerCase()}`,
     );
     const flags = name === undefined ? [] : this.#options.redis[name].split(' ');
+    this.#source?.files.unwritten.update();
+    this.#isDumpWanted = this.saver.isLeftUnsaved;
     this.saver.stop((['save', 'nosave'] as const).find((flag) => flags.includes(flag)));
   }
 
@@ -151,6 +161,23 @@ export class Saves {
    * message for the user unless that dump is written, and is sure to be complete.
    */
   async afterStop(hasSteppedDown: boolean): Promise<string | undefined> {
+    const failure = await this.#saveOwed(hasSteppedDown);
+    if (this.#isDumpWanted) await this.#disownDump();
+    return failure;
+  }
+
+  /** The next start then copies the dump, and says how to restore it. */
+  async #disownDump(): Promise<void> {
+    await this.#ended;
+    await this.#publisher
+      .files()
+      .disownDump()
+      .catch((error: unknown) => {
+        this.#options.log.warn(`the next dump may replace the last one without a copy: ${messageOf(error)}`);
+      });
+  }
+
+  async #saveOwed(hasSteppedDown: boolean): Promise<string | undefined> {
     if (this.#owedSince === undefined) return undefined;
     const { dir } = this.#options.places;
     const { forDumps } = this.#needed.clients;
@@ -181,20 +208,22 @@ export class Saves {
     this.#unreadable.abort();
     await this.#ended;
     try {
-      await this.#publisher.publish(this.saver.lastTargets, (file) =>
-        writeStoreDump(file, { ...copy, home: places.home, log }),
-      );
+      await this.#publisher.publish(this.saver.lastTargets, async (file) => {
+        const { redisVersion } = this.#needed.clients.settings;
+        await writeStoreDump(file, { ...copy, home: places.home, redisVersion, log });
+        await this.#admit(file);
+      });
       log.info(`DB saved on disk, in ${places.dir}, from this machine's replica`);
       return undefined;
     } catch (error) {
-      return messageOf(error);
+      return error instanceof WaitingFiles ? undefined : messageOf(error);
     }
   }
 
   async #lookAround(isNew: boolean): ReturnType<SavedFiles['dump']> {
     const warn = (path: string, kept: string): void =>
       this.#options.log.warn(
-        `${path} is not loaded over this machine's data, and is kept as ${kept}. It may be older than the cluster's data: if it is a backup that you want back, see "piazza-client restore --help"`,
+        `${path} is not loaded over this machine's data, and is kept as ${kept}. It may be older than the cluster's data: if you want it back, run "piazza-client restore --merge replace ${kept}", after FLUSHALL if no other keys are to stay`,
       );
     const files = this.#publisher.files(isNew ? undefined : warn);
     await files.keepDump().catch((error: unknown) => {
@@ -210,11 +239,35 @@ export class Saves {
     return this.#source;
   }
 
+  /** Resolves with the reason for a failure, or undefined on success. */
+  async #attempt(targets: Targets, isLast: boolean, signal: AbortSignal): Promise<string | undefined> {
+    const seen = { isNeedless: false };
+    const failure = await this.#publisher.attempt(targets, signal, (file) =>
+      this.#write(file, isLast, signal).catch((error: unknown) => {
+        seen.isNeedless = isLast && error instanceof WaitingFiles;
+        throw error;
+      }),
+    );
+    return seen.isNeedless ? undefined : failure;
+  }
+
   async #write(file: DumpFile, isLast: boolean, signal: AbortSignal): Promise<void> {
     const source = this.#needed;
     if (this.#options.machines > 1) await untilReadable(source, signal, READABLE_MS);
-    await untilAborted(source.onDump(), signal);
     await (isLast ? this.#saveInTurn(file, signal) : writeDumpFile({ file, ...source.job() }, signal));
+    await this.#admit(file);
+    if (!source.files.unwritten.isSet) await untilAborted(source.onDump(), signal);
+  }
+
+  /** Call this before a complete dump gets its name. @throws WaitingFiles */
+  async #admit(file: DumpFile): Promise<void> {
+    const { unwritten, findPutBack } = this.#needed.files;
+    unwritten.update();
+    if (!unwritten.isSet) return;
+    if (await hasContent(file.path, false)) return unwritten.remove();
+    const path = await findPutBack();
+    if (path !== undefined)
+      throw new WaitingFiles(`${path} is loaded at the next start, since this store was never written to`);
   }
 
   /** Each attempt begins anew, since dumps that kept some snapshots while waiting could block each other. */
