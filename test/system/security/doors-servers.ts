@@ -98,7 +98,7 @@ export class Credentials {
       `coordination-server ${dir} ${patient} ${all} --partitions 32 --sentinel-port 27000 ${sentinel} ${users} ${file}`,
       ...[7001, 7002].map(
         (port) =>
-          `slave-server ${dir}-${port} ${all} --id s${port} --port ${port} --read-port ${port + 1_000}`,
+          `slave-server ${dir}-${port} ${all} --id s${port} --port ${port} --read-port ${port + 1_000} ${port === 7002 ? '--node-port 0' : ''}`,
       ),
     ];
   }

@@ -141,6 +141,8 @@ export const SHAPES = {
       { name: 'peer port', port: 17_000, guard: 'peers' },
       ...ofSlave(7001),
       ...ofSlave(7002),
+      // Any other node port is open only beside a ring's gateway.
+      { name: "slave's node port", port: 'chosen', guard: 'data' },
     ],
     udpSockets: 3,
   },

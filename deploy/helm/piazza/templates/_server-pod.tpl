@@ -86,6 +86,7 @@ spec:
         - { name: http, containerPort: 6459 }
         - { name: sentinel, containerPort: 26379 }
         - { name: reads, containerPort: 16381 }
+        - { name: node, containerPort: 16879 }
         - { name: coordination, containerPort: 16379 }
         - { name: heartbeats, containerPort: 16379, protocol: UDP }
         - { name: replication, containerPort: 16380 }
