@@ -141,6 +141,7 @@ function usersOf({ users = { version: 0, lines: linesOf(openUsers) } }: ClusterM
     maxmemoryOptions,
     move,
     redisVersion,
+    settings: users.settings,
     configured: users.configured,
     version,
     durable: users,

@@ -8,7 +8,7 @@
  *     b              when the last backup finished
  *     a              the progress of `piazza-archive`
  *     h              the secret from which the keys of heartbeats are derived
- *     u              ACL users, function libraries, `maxmemory`, the version of Redis and migration state
+ *     u              ACL users, function libraries, `maxmemory`, saved settings, the version of Redis and migration state
  *
  * Each record has a checksum. Only one coordination server at a time can open a metadata log: the directory is locked.
  */
@@ -35,6 +35,7 @@ import type { Configured } from './settings/machine-files.ts';
 import type { EpochHistory, LostEpochs } from '../common/metadata-log/forced-quorum.ts';
 import type { ToSlave } from '../common/message/control.ts';
 import type { RedisVersion } from '../common/redis-version.ts';
+import type { SavedSettings } from '../common/saved-settings.ts';
 
 export interface ClusterMetadata {
   readonly clusterId: string;
@@ -84,6 +85,8 @@ export interface UsersRecord {
   readonly maxmemoryOptions?: AskedMaxmemory | undefined;
   /** The version of Redis that clients are told. Absent if nothing has asked for one. */
   readonly redisVersion?: RedisVersion | undefined;
+  /** What CONFIG REWRITE has saved. Absent in a cluster of `piazza-server`s, which have files for that. */
+  readonly settings?: SavedSettings | undefined;
   /** The current or last move: a live migration of data from or to Redis. */
   readonly move?: Move | undefined;
   /** The cluster's configuration of users, and each server's last file. */

@@ -82,6 +82,11 @@ export function clientsIn(reply: ConsoleReply): ClientList {
   return { clients: lines.map((line) => fieldsIn(line, ' ')), isCut: isCut(scalarOf(reply)) };
 }
 
+/** A gateway lists the clients of all servers, and a slave lists its own again. */
+export const distinctClientsOf = (lists: readonly ClientList[]): Fields[] => [
+  ...new Map(lists.flatMap(({ clients }) => clients).map((client) => [client.get('id'), client])).values(),
+];
+
 /** One INFO line, such as the statistics of one command, summed over all servers. */
 export interface Statistic {
   readonly name: string;

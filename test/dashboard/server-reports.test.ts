@@ -1,6 +1,13 @@
 import { expect } from 'chai';
 
-import { briefOf, clientsIn, groupsOf, slowLogIn, statisticsIn } from '../../src/dashboard/server-reports.ts';
+import {
+  briefOf,
+  clientsIn,
+  distinctClientsOf,
+  groupsOf,
+  slowLogIn,
+  statisticsIn,
+} from '../../src/dashboard/server-reports.ts';
 
 describe('the reports of a server', () => {
   it('have a slow command on one line, with binary arguments only counted', () => {
@@ -23,6 +30,11 @@ describe('the reports of a server', () => {
     expect(clientsIn('id=1\nid=2\n'))
       .to.deep.include({ isCut: false })
       .and.have.nested.property('clients.length', 2);
+  });
+
+  it('have a client once that several servers list', () => {
+    const clients = distinctClientsOf(['id=1\nid=2\n', 'id=2\nid=3\n'].map(clientsIn));
+    expect(clients.map((client) => client.get('id'))).to.deep.equal(['1', '2', '3']);
   });
 
   it('add up one section of INFO over all servers', () => {

@@ -14,6 +14,7 @@
 import { dumpLoad } from '../dump-load.ts';
 import { maxmemory } from '../maxmemory.ts';
 import { REDIS_VERSIONS } from '../redis-version.ts';
+import { savedSettings } from '../saved-settings.ts';
 import { instant } from '../time.ts';
 import {
   flag,
@@ -411,6 +412,7 @@ export const toSlave = union({
     maxmemory: optional(maxmemory),
     move: optional(move),
     redisVersion: optional(oneOf(...REDIS_VERSIONS)),
+    settings: optional(savedSettings),
   },
   /** An operator wants the slave to leave the cluster. Until it has left, it says so whenever it registers. */
   drain: {},

@@ -43,6 +43,9 @@ import type { UsersRecord } from '../metadata-log.ts';
 import { followLoglevel, loglevelFor } from '../../redis/settings/loglevel.ts';
 import type { RedisVersion } from '../../common/redis-version.ts';
 
+const SAVED_IN_FILES =
+  'this cluster saves its settings in redis.conf: send CONFIG REWRITE to a piazza-server';
+
 interface FrontOptions extends ServerParts {
   /** Whether this server is part of `piazza-server`. */
   readonly isBeside: boolean;
@@ -68,6 +71,8 @@ export class FrontEnd {
     followLoglevel(this.#configuration, log.threshold);
     this.#configuration.changeMaxmemory = (change, by, then) =>
       void this.#change({ kind: 'maxmemory', change }, by).then(then);
+    this.#configuration.saveInCluster = (change, by, then) =>
+      void this.#change({ kind: 'settings', change }, by).then(then);
     this.#configuration.takesPassword = true;
     this.#configuration.passwords.areShared = options.secret !== undefined;
     this.#configuration.passwords.note(Buffer.from(config.password ?? '').toString('latin1'));
@@ -206,7 +211,12 @@ export class FrontEnd {
     this.#files.adoptIfInForce();
   }
 
-  learn({ maxmemory, redisVersion }: Pick<UsersRecord, 'maxmemory' | 'redisVersion'>): void {
+  learn({
+    maxmemory,
+    redisVersion,
+    settings,
+  }: Pick<UsersRecord, 'maxmemory' | 'redisVersion' | 'settings'>): void {
+    if (!this.#options.isBeside) this.#configuration.learnSaved(settings);
     this.#configuration.learnMaxmemory(maxmemory);
     this.#configuration.learnRedisVersion(redisVersion);
   }
@@ -240,7 +250,8 @@ export class FrontEnd {
 
   /** Has the coordinator make a change, and waits until it is in force at every server. */
   async #apply(change: SettingChange, by: string): Promise<AdminRefusal> {
-    const { leader, runner } = this.#options;
+    const { leader, runner, isBeside } = this.#options;
+    if (change.kind === 'settings' && isBeside) return SAVED_IN_FILES;
     const refusal = (await runner.order(change, by)) ?? (await leader.usersUnheard(change.kind));
     return refusal ?? (change.kind === 'users' ? this.#unconfirmedHere() : undefined);
   }

@@ -7,7 +7,6 @@
  */
 import { resolve } from 'node:path';
 
-import { isLoopback } from '../../common/address.ts';
 import type { CoordinationConfig } from '../../common/config/schema.ts';
 import { listsOtherServers } from '../../common/config/voter-settings.ts';
 import type { Log } from '../../common/io/log.ts';
@@ -26,6 +25,7 @@ import type { OrderedStore } from '../../common/store/ordered-store.ts';
 import { clusterIn, type ClusterMetadata, type UsersRecord } from '../metadata-log.ts';
 import { metadataIn, initialMetadataOf, type InitialMetadata } from './metadata-log-store.ts';
 import { fingerprintOf, givenOptionsOf } from './options-fingerprint.ts';
+import { refusalOfExposure } from '../../redis/acl/exposure.ts';
 import { isOpen, linesOf, type Users, usersFrom } from '../../redis/acl/users.ts';
 import { type Declared, settled } from '../settings/declared-users.ts';
 import { newsOfUsers } from '../settings/users-log.ts';
@@ -37,10 +37,6 @@ import { OwnFile } from '../settings/own-file.ts';
 import { editLeft, editOf } from '../settings/maxmemory.ts';
 import { ringText } from '../../common/text/phrase.ts';
 import { versionNewsOf } from '../settings/redis-version.ts';
-
-const PASSWORD_WITHOUT_SECRET =
-  'this cluster has a password, which protects nothing as long as other machines can pass for its servers: ' +
-  'give all servers the same --secret-file ("openssl rand -base64 32" makes a secret)';
 
 interface Options {
   readonly config: CoordinationConfig;
@@ -158,10 +154,9 @@ export class MetadataLoader {
     const before = declaredIn(metadata);
     const { all } = settled(before, this.declarations.all, nextVersionOf(metadata)) ?? before;
     if (![...all.values()].some(({ isOn }) => isOn)) this.#options.log.warn(NOBODY);
-    if (config.secretFile === undefined) {
-      if (isOpen(all) || isLoopback(config.host)) return all;
-      throw new Error(PASSWORD_WITHOUT_SECRET);
-    }
+    const refusal = refusalOfExposure(config, all);
+    if (refusal !== undefined) throw new Error(refusal);
+    if (config.secretFile === undefined) return all;
     const isNewcomer = listsOtherServers(config) && clusterIn(directory.store) === undefined;
     return config.gatewayOnly === 'yes' || (isNewcomer && isOpen(all)) ? undefined : all;
   }

@@ -10,6 +10,7 @@ import type { Maxmemory } from '../../common/maxmemory.ts';
 import type { Move, MoveChange } from '../../common/move.ts';
 import type { AskedMaxmemory } from '../metadata-log.ts';
 import type { RedisVersion } from '../../common/redis-version.ts';
+import type { SavedSettings } from '../../common/saved-settings.ts';
 
 export type AdminCommand =
   /** The slave hands everything over and leaves the cluster. */
@@ -40,6 +41,7 @@ export interface Shared {
   readonly maxmemoryOptions?: AskedMaxmemory | undefined;
   readonly move: Move | undefined;
   readonly redisVersion: RedisVersion | undefined;
+  readonly settings: SavedSettings | undefined;
 }
 
 /** An admin command that changes a cluster-wide setting. */
@@ -50,6 +52,7 @@ const UNCONFIRMED = {
   maxmemory: 'the new maxmemory',
   options: 'the new maxmemory',
   move: 'the stage of the move',
+  settings: 'the saved settings',
 };
 
 /**

@@ -16,6 +16,7 @@ import { librariesText, withLibraries } from './functions.ts';
 import { dumpText, withDump } from './loading.ts';
 import { maxmemoryText, withEdit, withMaxmemory } from './maxmemory.ts';
 import { isFirstStage, moveText, withMove } from './moves.ts';
+import { SETTINGS_TEXT, withSettings } from './saved-settings.ts';
 import { publish, sharedOf } from './shared-record.ts';
 import { usersText, withConfigured, withUsers } from './users.ts';
 
@@ -61,6 +62,8 @@ function changedBy(state: State, order: SharedCommand): Shared | string | undefi
       return withMaxmemory(shared, order.change);
     case 'options':
       return withEdit(state, shared, order.change);
+    case 'settings':
+      return withSettings(shared, order.change);
     case 'move':
       return withMove(shared, order.change);
     case 'dump':
@@ -79,6 +82,8 @@ export function changeText(order: SharedCommand): string {
       return maxmemoryText(order.change);
     case 'options':
       return `its options were edited: ${maxmemoryText(order.change)}, unless that edit was already applied`;
+    case 'settings':
+      return SETTINGS_TEXT;
     case 'move':
       return moveText(order.change);
     case 'dump':

@@ -1,6 +1,6 @@
 /**
- * Stores and distributes the cluster-wide settings: ACL users, function libraries, `maxmemory`, the version of Redis,
- * and the progress of loading a dump or migrating data. They form one versioned record, called `users` on the wire and
+ * Stores and distributes the cluster-wide settings: ACL users, function libraries, `maxmemory`, what CONFIG REWRITE has
+ * saved, the version of Redis, and the progress of loading a dump or migrating data. They form one versioned record, called `users` on the wire and
  * on disk.
  *
  * An unreachable slave keeps using the old record until it registers again, or is declared dead and stops serving.
@@ -12,7 +12,7 @@ import { sendTo, type State } from '../state.ts';
 import type { Shared } from '../membership/order.ts';
 
 export const sharedOf = ({
-  users: { all, libraries, dump, maxmemory, maxmemoryOptions, move, redisVersion },
+  users: { all, libraries, dump, maxmemory, maxmemoryOptions, move, redisVersion, settings },
 }: State): Shared => ({
   all,
   libraries,
@@ -21,6 +21,7 @@ export const sharedOf = ({
   maxmemoryOptions,
   move,
   redisVersion,
+  settings,
 });
 
 /** Writes changed settings to the metadata log. Once they are durable, sends them to all slaves, and calls `then`. */
@@ -54,6 +55,7 @@ const recordOf = ({
   move,
   maxmemoryOptions,
   redisVersion,
+  settings,
   configured,
 }: State['users']): UsersRecord => ({
   version,
@@ -64,5 +66,6 @@ const recordOf = ({
   ...(move && { move }),
   ...(maxmemoryOptions && { maxmemoryOptions }),
   ...(redisVersion && { redisVersion }),
+  ...(settings && { settings }),
   ...(configured && { configured }),
 });

@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { bytesText, durationText } from '../../common/text/amounts.ts';
 import { useReplies } from '../io/servers.ts';
 import { shown } from '../keys.ts';
-import { clientsIn, type Fields } from '../server-reports.ts';
+import { clientsIn, distinctClientsOf, type Fields } from '../server-reports.ts';
 import { amount } from '../state-text.ts';
 import { Filter, ReportPage, Table } from './report-page.tsx';
 
@@ -43,8 +43,7 @@ export function Clients({ isOneList }: { readonly isOneList: boolean }) {
   const [filter, setFilter] = useState('');
   const replies = useReplies(['CLIENT', 'LIST']);
   const lists = replies.replies.slice(0, isOneList ? 1 : Infinity).map(({ reply }) => clientsIn(reply));
-  const rows = lists
-    .flatMap(({ clients }) => clients)
+  const rows = distinctClientsOf(lists)
     .sort((a, b) => Number(b.get(order)) - Number(a.get(order)))
     .map(cellsOf)
     .filter((cells) => cells.join(' ').toLowerCase().includes(filter));

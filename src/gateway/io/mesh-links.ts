@@ -9,7 +9,7 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 
-import type { Address } from '../../common/address.ts';
+import { type Address, formatAddress } from '../../common/address.ts';
 import { BUSY_THRESHOLD_MS } from '../../common/busy.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import { idleClock, now } from '../../common/io/clock.ts';
@@ -23,6 +23,7 @@ import { decodeReply } from '../../redis/resp/scanner.ts';
 import { encodeCommand } from '../../redis/resp/writer.ts';
 import { meshGreetingOf, notThatServer } from '../../redis/frontend/pubsub/accepted-link.ts';
 import { frameIn, argsOfFrame } from '../../redis/mesh/frames.ts';
+import { slaveIn } from '../../redis/mesh/machines.ts';
 import { GATEWAY_TIMEOUT_MS, type Link } from '../../redis/mesh/mesh.ts';
 import { PubSub, type PubSubOptions } from '../../redis/frontend/pubsub/pubsub.ts';
 import { dialListOf, type DialAddress } from '../dial-list.ts';
@@ -50,7 +51,7 @@ const GATEWAY = 'gateway:';
 export const meshNameOfSlave = (id: SlaveId, nonce: string): string => `${id}/${nonce}`;
 export const meshNameOfGateway = (nonce: string): string => `${GATEWAY}${nonce}`;
 
-export interface MeshLinksOptions extends Pick<PubSubOptions, 'scriptCache' | 'settings'> {
+export interface MeshLinksOptions extends Pick<PubSubOptions, 'scriptCache' | 'settings' | 'machine'> {
   readonly name: string;
   readonly secret: ClusterSecret | undefined;
   readonly log: Log;
@@ -70,11 +71,12 @@ export class MeshLinks {
   #gateways: ReadonlyMap<string, Address> = new Map();
   #isClosed = false;
 
-  constructor({ name, scriptCache, settings, secret, log, gateways, busyAt }: MeshLinksOptions) {
+  constructor({ name, machine, scriptCache, settings, secret, log, gateways, busyAt }: MeshLinksOptions) {
     this.#name = name;
     this.#gatewaysExpected = gateways;
     this.pubsub = new PubSub({
       name,
+      machine,
       scriptCache,
       settings,
       log,
@@ -83,6 +85,7 @@ export class MeshLinks {
       soon: (then) => void setImmediate(then),
       isBusy: (peer) => !peer.startsWith(GATEWAY) && now() < after(busyAt(), SLAVE_SLACK_MS),
     });
+    this.pubsub.machines.displayNameOf = (peer) => this.#displayNameOf(peer);
     this.pubsub.expectPeers(() => this.#isListKnown);
     idleClock.after(VIEW_MS_MAX, () => this.pubsub.expectNoMore());
     this.#connections = new SlaveConnections<string>((peer) => meshGreetingOf(name, peer), secret, {
@@ -126,6 +129,12 @@ export class MeshLinks {
   get #isListKnown(): boolean {
     const gateways = this.pubsub.mesh.peers.filter((name) => name.startsWith(GATEWAY));
     return this.#view !== undefined && gateways.length >= this.#gatewaysExpected();
+  }
+
+  #displayNameOf(peer: string): string {
+    if (!peer.startsWith(GATEWAY)) return slaveIn(peer);
+    const address = this.#gateways.get(peer);
+    return address === undefined ? 'a gateway' : formatAddress(address);
   }
 
   #dial(): void {

@@ -1,5 +1,5 @@
 /**
- * Requests ("questions") and notifications between servers ("machines") that act as one Redis, for commands such as
+ * Requests ("questions") and notifications from gateways to the other servers ("machines"), for commands such as
  * CLIENT LIST. They are sent as *items* (a kind, a name and a value) over the mesh, the direct pub/sub links between
  * all servers (protocol, M6). In a *full sync*, a server sends all its shared state to a peer.
  *
@@ -10,8 +10,9 @@
  * | item | name | value |
  * | --- | --- | --- |
  * | `clients` | | empty. Sent with each full sync: the sender takes part, and any earlier state about it is void |
+ * | `joined` | | empty. The sender has a new participant, which needs the shared items of all others |
  * | `question` | a number | arguments, in RESP |
- * | `answer` | that number | a reply, in RESP |
+ * | `answer` | that number | the replies of its gateway and its slave that are not nil, in RESP |
  * | `part` | | the beginning of the next value, which is too long for one item |
  *
  * This file does not interpret questions or other items.
@@ -49,6 +50,13 @@ export interface Participant {
   lost(machine: string): void;
 }
 
+/** The slave of this process. It asks nothing, and also answers the requests of the gateway in its own process. */
+export interface NodeParticipant {
+  /** Nil if the request is not for slaves. */
+  replyTo(args: readonly Buffer[]): Reply;
+  heard(item: Item): void;
+}
+
 export interface MeshRequest {
   readonly args: readonly Buffer[];
   readonly waitMs: number;
@@ -75,9 +83,12 @@ interface Open {
 }
 
 export class Machines {
+  /** How clients are told of a machine. They must not learn its name in the mesh, which admits servers. */
+  displayNameOf = slaveIn;
   readonly #mesh: Mesh;
   readonly after: Clock['after'];
   #participant: Participant | undefined;
+  #node: NodeParticipant | undefined;
   /** The machines that have sent a `clients` item, and have not been dropped. */
   readonly #known = new Set<string>();
   readonly #late = new Set<string>();
@@ -93,22 +104,40 @@ export class Machines {
 
   /** The items to send to a newly connected peer. */
   get items(): readonly Item[] {
-    return this.#participant === undefined ? [] : [itemOf('clients'), ...this.#participant.allShared()];
+    return this.#takesPart ? [itemOf('clients'), ...(this.#participant?.allShared() ?? [])] : [];
   }
 
+  get #takesPart(): boolean {
+    return this.#participant !== undefined || this.#node !== undefined;
+  }
+
+  /** Whether a request would be sent to any machine. */
+  get areAny(): boolean {
+    return this.#candidates.length > 0;
+  }
+
+  /** A gateway may open, or be replaced, after its process has met the others. */
   join(participant: Participant): void {
     this.#participant = participant;
-    for (const item of this.items) this.#mesh.share(item);
+    for (const item of [...this.items, itemOf('joined')]) this.#mesh.share(item);
+  }
+
+  /** To be called before this process meets another. */
+  joinAsNode(node: NodeParticipant): void {
+    this.#node = node;
   }
 
   /** Sends a request to all other servers. `then` is called once with the outcome, possibly synchronously. */
   ask(question: MeshRequest, then: (outcome: MeshReplies) => void): void {
-    if (!this.#mesh.hasList) return then({ replies: [], silent: [UNKNOWN] });
+    const replies = withoutNil([this.#node?.replyTo(question.args)]);
+    if (replies.some((reply) => question.isConclusive?.(reply) === true))
+      return then({ replies, silent: [] });
+    if (!this.#mesh.hasList) return then({ replies, silent: [UNKNOWN] });
     const asked = this.#candidates.filter((name) => question.skipsLate !== true || !this.#late.has(name));
-    if (asked.length === 0) return then({ replies: [], silent: [] });
+    if (asked.length === 0) return then({ replies, silent: [] });
     const number = (this.#number += 1);
     const cancel = this.after(question.waitMs, () => this.#giveUp(number));
-    this.#open.set(number, { question, awaited: new Set(asked), replies: [], then, cancel });
+    this.#open.set(number, { question, awaited: new Set(asked), replies, then, cancel });
     const item = { ...itemOf('question', `${number}`), value: encodeReply(question.args, 2) };
     for (const name of asked) if (!this.isCongested(name)) this.tell(name, item);
   }
@@ -130,15 +159,19 @@ export class Machines {
   }
 
   heard(last: Item, machine: string): void {
-    if (this.#participant === undefined) return;
-    if (last.kind === 'part') return addTo(this.#parts, machine, last.value);
     if (last.kind === 'clients') return this.#onGreeting(machine);
+    if (!this.#takesPart) return;
+    if (last.kind === 'part') return addTo(this.#parts, machine, last.value);
+    if (last.kind === 'joined') return this.#onJoined(machine);
     const parts = this.#parts.get(machine);
     this.#parts.delete(machine);
     const item = parts === undefined ? last : { ...last, value: Buffer.concat([...parts, last.value]) };
     if (item.kind === 'question') this.#onQuestion(item, machine);
     else if (item.kind === 'answer') this.#onReply(item, machine);
-    else this.#participant.heard(item, machine);
+    else {
+      this.#participant?.heard(item, machine);
+      this.#node?.heard(item);
+    }
   }
 
   /** To be called when machines may have joined or left. */
@@ -164,6 +197,10 @@ export class Machines {
     this.#late.delete(machine);
   }
 
+  #onJoined(machine: string): void {
+    for (const item of this.#participant?.allShared() ?? []) this.tell(machine, item);
+  }
+
   #forget(machine: string): void {
     this.#parts.delete(machine);
     if (this.#known.delete(machine)) this.#participant?.lost(machine);
@@ -172,11 +209,14 @@ export class Machines {
   #onQuestion({ name, value }: Item, machine: string): void {
     const args = decodeReply(value);
     if (!isList(args) || !args.every((arg) => Buffer.isBuffer(arg))) return;
-    this.#participant?.answer(args, machine, (reply) => {
-      const encoded = encodeReply(reply, 2);
+    const ofNode = this.#node?.replyTo(args);
+    const answer = (reply: Reply): void => {
+      const encoded = encodeReply(withoutNil([reply, ofNode]), 2);
       if (encoded.length < SHORT_BYTES || !this.isCongested(machine))
         this.tell(machine, { kind: 'answer', name, value: encoded });
-    });
+    };
+    if (this.#participant === undefined) answer(undefined);
+    else this.#participant.answer(args, machine, answer);
   }
 
   #onReply({ name, value }: Item, machine: string): void {
@@ -184,10 +224,12 @@ export class Machines {
     const number = numberIn(name) ?? 0;
     const open = this.#open.get(number);
     if (open?.awaited.delete(machine) !== true) return;
-    const reply = decodeReply(value);
-    open.replies.push(reply);
-    open.question.onReply?.(reply, machine);
-    if (open.question.isConclusive?.(reply) === true) open.awaited.clear();
+    const replies = decodeReply(value);
+    for (const reply of isList(replies) ? replies : []) {
+      open.replies.push(reply);
+      open.question.onReply?.(reply, machine);
+      if (open.question.isConclusive?.(reply) === true) open.awaited.clear();
+    }
     if (open.awaited.size === 0) this.#close(number);
   }
 
@@ -201,9 +243,11 @@ export class Machines {
     if (open === undefined) return;
     this.#open.delete(number);
     if (!isLate) open.cancel();
-    open.then({ replies: open.replies, silent: Array.from(open.awaited, slaveIn) });
+    open.then({ replies: open.replies, silent: Array.from(open.awaited, this.displayNameOf) });
   }
 }
+
+const withoutNil = (replies: readonly Reply[]): Reply[] => replies.filter((reply) => reply !== undefined);
 
 /** Extracts the slave's id from a mesh name, which also has the nonce of the slave's current run. */
 export const slaveIn = (name: string): string => name.replace(/\/[^/]*$/, '');

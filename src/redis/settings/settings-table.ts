@@ -109,13 +109,17 @@ export const idle: readonly Idle[] = [
   ...idleOfRedis8,
 ];
 
+const UINT_MAX = 2 ** 32 - 1;
+
 /** Settings that take effect in the logger (`loglevel.ts`) or the client sockets. All valid values are accepted. */
 export const followed: readonly Idle[] = [
   ['loglevel', 'notice', oneOf('debug', 'verbose', 'notice', 'warning', 'nothing')],
   ['tcp-keepalive', '300', int],
+  ['timeout', '0', int],
+  ['maxclients', `${CLIENTS_MAX}`, integer(1, UINT_MAX)],
+  ['proto-max-bulk-len', `${STRING_BYTES_MAX}`, size(1 << 20)],
 ];
 
-const UINT_MAX = 2 ** 32 - 1;
 const SYNCS = oneOf('everysec', 'always', 'no');
 
 const FOR_ALL = 'it changes the whole cluster, so send it outside a transaction';
@@ -142,9 +146,6 @@ export const fixed: readonly Fixed[] = [
   ],
   ['maxmemory', '0', size(0, 2n ** 64n - 1n), FOR_ALL],
   ['maxmemory-policy', 'noeviction', oneOf(...POLICIES), FOR_ALL],
-  ['maxclients', `${CLIENTS_MAX}`, integer(1, UINT_MAX), 'it follows from the limit of open files'],
-  ['timeout', '0', int, 'idle clients are never closed: use CLIENT KILL instead'],
-  ['proto-max-bulk-len', `${STRING_BYTES_MAX}`, size(1 << 20), 'only piazza-server can change it'],
   [
     'min-replicas-to-write',
     '0',

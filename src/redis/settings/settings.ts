@@ -3,6 +3,7 @@
  *
  *     CONFIG SET at any server (`mesh/shared-settings.ts`) ─► config file and command line ─► defaults
  *
+ * Servers other than `piazza-server` have no config file. What CONFIG REWRITE has saved in the metadata log takes its place.
  * `maxmemory` and its policy are stored in the cluster's metadata. `requirepass` is a password of the user `default`.
  *
  * Invariant: memory is bounded, since only known settings are stored, and each value is a number or a few words.
@@ -13,6 +14,7 @@ import { noteProgress } from '../../common/progress.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { Failure, OK, type Reply } from '../../common/reply.ts';
 import { type Maxmemory, type MaxmemoryChange, NO_MAXMEMORY, POLICIES } from '../../common/maxmemory.ts';
+import type { SavedSettings } from '../../common/saved-settings.ts';
 import type { SearchSettings } from '../keyspace/configured.ts';
 import { namesWith, type Setting, SETTINGS } from './all-settings.ts';
 import { KnownPasswords, REQUIREPASS } from './known-passwords.ts';
@@ -49,11 +51,12 @@ const IMMUTABLE = "can't set immutable config";
 const failed = (name: string, why: string): Failure =>
   echoing(`ERR CONFIG SET failed (possibly related to argument '${name}') - ${why}`);
 
-/** A setting that takes effect when it is set. Both functions get the value in its normal form. */
+const MAXCLIENTS = 'maxclients';
+
+/** A setting that takes effect when it is set. The function gets the value in its normal form. */
 export interface Live {
   /** Absent if the setting takes effect through `tuning`. */
   readonly apply?: (value: string) => void;
-  readonly refusalOf?: (value: string) => string | undefined;
 }
 
 /** The default values and live settings that `piazza-server` adds, based on its `redis.conf`. */
@@ -81,6 +84,12 @@ export class Settings {
   changeMaxmemory:
     | ((change: MaxmemoryChange, by: string, then: (refusal: string | undefined) => void) => void)
     | undefined;
+  /** Asks the leader to save settings for CONFIG REWRITE. Undefined at `piazza-server`, which saves them in its file. */
+  saveInCluster:
+    | ((settings: SavedSettings, by: string, then: (refusal: string | undefined) => void) => void)
+    | undefined;
+  /** Why this process cannot have so many clients, if so. */
+  refusalOfMaxclients: (wanted: number) => string | undefined = () => undefined;
   /** What FT.CONFIG SET has stored, as far as this server has a replica of it. */
   storedSearch: () => Partial<SearchSettings> = () => ({});
   /** This server's defaults, which apply unless a value is given or set. */
@@ -129,6 +138,19 @@ export class Settings {
     return this.#kept.keys();
   }
 
+  /** What clients have set, for `saveInCluster`. */
+  get changed(): SavedSettings {
+    return Array.from(this.#kept, ([name, value]) => ({ name, value }));
+  }
+
+  /** Applies the settings that the cluster has saved. A `--log-level` other than the default wins, as over a file. */
+  learnSaved(saved: SavedSettings = []): void {
+    const isOption = (name: string): boolean =>
+      name === 'loglevel' && this.#facts.get(name) !== settingOf(name).preset;
+    const news = saved.filter(({ name, value }) => this.#given.get(name) !== value && !isOption(name));
+    this.startWith(news.map(({ name, value }) => [name, value]));
+  }
+
   /** Remembers the plaintext of a password for the user `default`, which a client is about to set or the file has. */
   notePassword(password: string, source?: 'file'): void {
     if (this.passwords.note(password) && this.passwords.areShared) this.onSet(REQUIREPASS, password, source);
@@ -137,6 +159,22 @@ export class Settings {
   /** `tcp-keepalive`, in ms. 0 disables keepalive probes. */
   get keepAliveMs(): number {
     return Number(this.shownOf('tcp-keepalive')) * 1_000;
+  }
+
+  /** `timeout`, in ms. 0 keeps idle clients. */
+  get idleMs(): number {
+    return Number(this.shownOf('timeout')) * 1_000;
+  }
+
+  /** `proto-max-bulk-len`. */
+  get bulkBytesMax(): number {
+    return Number(this.shownOf('proto-max-bulk-len'));
+  }
+
+  /** `maxclients`; undefined unless a client has set or saved it. */
+  get wantedClients(): number | undefined {
+    const wanted = this.#kept.get(MAXCLIENTS) ?? this.#given.get(MAXCLIENTS);
+    return wanted === undefined ? undefined : Number(wanted);
   }
 
   /** This server's availability zone; empty if it has none. */
@@ -217,6 +255,8 @@ export class Settings {
     for (const [index, name] of names.map((typed) => typed.toLowerCase()).entries()) {
       const found = this.#read(firstNameOf(name), args[2 * index + 1] ?? EMPTY, free.includes(name));
       if ('why' in found) return failed(name, found.why);
+      const tooMany = name === MAXCLIENTS ? this.refusalOfMaxclients(Number(found.value)) : undefined;
+      if (tooMany !== undefined) return failed(name, tooMany);
       taken.set(firstNameOf(name), found.value);
     }
     return taken;
@@ -315,12 +355,7 @@ export class Settings {
     const { read, refusal, less = [] } = settingOf(name);
     if (read === undefined) return unchanged(name, this.shownOf(name), bytes);
     const found = read(bytes);
-    if ('why' in found || refusal === undefined || isFree) return found;
-    const live = this.#live?.[name];
-    if (live !== undefined) {
-      const why = live.refusalOf?.(found.value);
-      return why === undefined ? found : { why };
-    }
+    if ('why' in found || refusal === undefined || isFree || this.#live?.[name] !== undefined) return found;
     const isSo = found.value === this.#facts.get(name) || less.includes(found.value);
     return isSo ? found : { why: refusal };
   }

@@ -1,6 +1,5 @@
-/** Applies the settings for client connections, and registers all settings with CONFIG under their Redis names. */
+/** Applies the settings of `redis.conf`, and registers them with CONFIG under their Redis names. */
 import type { Log } from '../../common/io/log.ts';
-import { clientsMaxOf, filesMax } from '../../redis/frontend/connections/io/open-files.ts';
 import type { RespServer } from '../../redis/frontend/connections/io/server.ts';
 import { firstNameOf, type Live, type Settings } from '../../redis/settings/settings.ts';
 import { idle } from '../../redis/settings/settings-table.ts';
@@ -17,7 +16,6 @@ import { levelOf, LOGLEVEL, loglevelFor } from '../../redis/settings/loglevel.ts
 interface ShownSettingsDeps {
   readonly server: RespServer;
   readonly settings: Settings;
-  readonly limitStrings: (bytesMax: number) => void;
   readonly accounts: Accounts;
   readonly log: Log;
   readonly file: MainFile | undefined;
@@ -32,35 +30,17 @@ interface ShownSettingsDeps {
 
 export function applySettings(
   setup: Setup,
-  {
-    server,
-    settings,
-    limitStrings,
-    accounts,
-    log,
-    file,
-    home,
-    coordination,
-    host,
-    dir,
-    live,
-  }: ShownSettingsDeps,
+  { server, settings, accounts, log, file, home, coordination, host, dir, live }: ShownSettingsDeps,
 ): void {
   const { config, redis, isPlainOff, passedOver } = setup;
-  const { maxclients, timeout } = redis;
+  const { maxclients } = redis;
   const allowed = maxclients === '' ? server.connectionsMax : server.limitClients(Number(maxclients));
   if (allowed < Number(maxclients))
     log.warn(
       `maxclients is ${allowed} instead of ${maxclients}, because this process may not open more files: raise ulimit -n, or LimitNOFILE=`,
     );
-  server.closeIdleAfter(Number(timeout) * 1_000);
   // CONFIG GET shows ignored settings with their configured values, as it does after a CONFIG SET.
   settings.startWith([...[...passedOver].filter(([name]) => isIdle(firstNameOf(name))), ...setup.tuned]);
-  const limitBulks = (bytes: string): void => {
-    server.limitBulks(Number(bytes));
-    limitStrings(Number(bytes));
-  };
-  limitBulks(redis['proto-max-bulk-len']);
   const shown = redisNames.filter((name) => !secretNames.includes(name));
   settings.takeOver({
     facts: [
@@ -75,13 +55,7 @@ export function applySettings(
       ['protected-mode', config.protectedMode],
       [REPLICAS_TO_WRITE, replicasToWriteIn(setup)],
     ],
-    live: {
-      ...live,
-      'proto-max-bulk-len': { apply: limitBulks },
-      [REPLICAS_TO_WRITE]: {},
-      timeout: { apply: (seconds) => server.closeIdleAfter(Number(seconds) * 1_000) },
-      maxclients: { apply: (max) => void server.limitClients(Number(max)), refusalOf: tooManyFiles },
-    },
+    live: { ...live, [REPLICAS_TO_WRITE]: {} },
   });
   settings.follow(({ replicasToWrite }) =>
     coordination.follow({ logLevel: levelOf(settings.shownOf(LOGLEVEL)), replicasToWrite }),
@@ -102,11 +76,3 @@ const loglevelIn = ({ config, redis }: Setup): readonly [string, string] =>
   levelOf(redis.loglevel) === config.logLevel ? [LOGLEVEL, redis.loglevel] : loglevelFor(config.logLevel);
 
 const isIdle = (name: string): boolean => idle.some(([one]) => one === name);
-
-/** Redis' error text if `maxclients` exceeds the open file limit. */
-function tooManyFiles(wanted: string): string | undefined {
-  const possible = clientsMaxOf(filesMax(), Number(wanted));
-  return possible < Number(wanted)
-    ? `The operating system is not able to handle the specified number of clients, try with ${possible}`
-    : undefined;
-}

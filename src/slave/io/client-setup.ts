@@ -29,7 +29,7 @@ export interface OpenedDirectory {
 /** What the client server needs from the rest of the process. */
 interface Wiring extends Pick<
   ConstructorParameters<typeof ClientServer>[0],
-  'runner' | 'changeLibraries' | 'changeMaxmemory' | 'isAlone' | 'isReached'
+  'runner' | 'changeLibraries' | 'changeMaxmemory' | 'saveSettings' | 'isAlone' | 'isReached'
 > {
   readonly tell: (message: FromSlave) => void;
 }

@@ -2,21 +2,14 @@
 import { now, threadClock } from '../../common/io/clock.ts';
 import type { Log } from '../../common/io/log.ts';
 import { Interpreter } from '../../redis/frontend/scripting/interpreter.ts';
-
-/** The log levels that correspond to Redis' debug, verbose, notice and warning. */
-const LEVELS = ['debug', 'debug', 'info', 'warn'] as const;
-const VERBOSE_LEVELS = ['debug', 'info', 'info', 'warn'] as const;
+import { scriptLogOf } from '../../redis/frontend/scripting/io/script-log.ts';
 
 export function interpreterFor(log: Log, translates: boolean): Interpreter {
-  const own = log.child('script');
   return new Interpreter({
     clock: now,
     processorMs: threadClock(),
     steps: Infinity,
     translates,
-    log: (level, text) => {
-      const levels = own.threshold?.isVerbose === true ? VERBOSE_LEVELS : LEVELS;
-      own[levels[level] ?? 'info'](text);
-    },
+    log: scriptLogOf(log),
   });
 }

@@ -52,8 +52,6 @@ export interface RunningSlave extends Running {
   readonly clients: Pick<Dispatcher<never>, 'settings' | 'accounts' | 'dataset'> & {
     readonly server: RespServer;
     readonly forDumps: ForDumps;
-    /** Sets the maximum size to which commands may grow a string (Redis' `proto-max-bulk-len`). */
-    readonly limitStrings: (bytesMax: number) => void;
   };
   readonly stats: OwnStats | undefined;
   /** Tells the leader at once that this slave is stopping, so that health probes no longer count on it. */

@@ -1,4 +1,4 @@
-/** Asks the leader, over the control link, for changes of the function libraries and of `maxmemory`. */
+/** Asks the leader, over the control link, for changes of the function libraries, `maxmemory` and saved settings. */
 import { LEADER_SILENT } from '../../common/message/order-errors.ts';
 import { Failure } from '../../common/reply.ts';
 import { PendingRequests, requestChange } from '../../gateway/io/leader-requests.ts';
@@ -11,7 +11,11 @@ const REPLY_MS_MAX = 10_000;
 /** The maximum number of pending changes. Each client has at most one. */
 const CHANGES_MAX = 64;
 
-const SHOWN_BY = { functions: 'FUNCTION LIST', maxmemory: 'CONFIG GET' } as const;
+const SHOWN_BY = {
+  functions: 'FUNCTION LIST',
+  maxmemory: 'CONFIG GET',
+  settings: 'piazza-client events',
+} as const;
 
 type Control = Pick<ControlLink, 'isRegistered' | 'tell'>;
 

@@ -155,6 +155,26 @@ describe('a change of the users', () => {
   });
 });
 
+describe('settings that CONFIG REWRITE saves', () => {
+  it('are added to those of earlier rewrites, without unknown ones, and outlive the coordination server', () => {
+    const bench = founded();
+    const named = (values: Record<string, string>) =>
+      Object.entries(values).map(([name, value]) => ({ name, value }));
+    for (const values of [
+      { hz: '20', timeout: '5' },
+      { timeout: '6', nonesuch: '1' },
+    ])
+      bench.feed({ kind: 'order', request: 1, order: { kind: 'settings', change: named(values) } });
+    order(bench, change, 2);
+    bench.persist();
+    const again = bench.restart();
+    again.register('a');
+    order(again);
+    again.persist();
+    expect(again.lastSent('a', 'users').settings).to.deep.equal(named({ hz: '20', timeout: '6' }));
+  });
+});
+
 describe('a library that is loaded', () => {
   it('is told to nobody before it is durable, and is answered when all slaves have confirmed it', () => {
     const bench = founded();

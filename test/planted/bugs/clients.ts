@@ -21,9 +21,9 @@ export const clients: readonly Bug[] = [
     test,
     edits: [
       {
-        file: 'src/redis/frontend/client/own-clients.ts',
-        find: 'version <= this.#pauseVersion',
-        replace: 'version === this.#pauseVersion',
+        file: 'src/redis/frontend/client/shared-pause.ts',
+        find: 'version <= this.#version',
+        replace: 'version === this.#version',
       },
     ],
   },

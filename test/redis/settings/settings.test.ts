@@ -95,14 +95,36 @@ describe('the settings of a server', () => {
 
   it('apply what another server has set, also if it comes before this one can', () => {
     const applied: string[] = [];
-    settings.learn('timeout', '77');
-    expect(get('timeout')).to.deep.equal({ timeout: '0' });
-    settings.takeOver({ facts: [], live: { timeout: { apply: (value) => applied.push(value) } } });
-    expect(get('timeout')).to.deep.equal({ timeout: '77' });
-    settings.learn('timeout', '78');
-    settings.startWith([['timeout', '5']]);
-    expect(applied).to.deep.equal(['77', '78', '78']);
-    expect([settings.learn('timeout', 'x'), settings.learn('port', '1')]).to.deep.equal([false, false]);
+    settings.learn('save', '77 1');
+    expect(get('save')).to.deep.equal({ save: '' });
+    settings.takeOver({ facts: [], live: { save: { apply: (value) => applied.push(value) } } });
+    expect(get('save')).to.deep.equal({ save: '77 1' });
+    settings.learn('save', '78 1');
+    settings.startWith([['save', '5 1']]);
+    expect(applied).to.deep.equal(['77 1', '78 1', '78 1']);
+    expect([settings.learn('save', 'x'), settings.learn('port', '1')]).to.deep.equal([false, false]);
+  });
+
+  it('take what the cluster has saved, unless a client or --log-level has said otherwise', () => {
+    const saved = Object.entries({ hz: '20', timeout: '9', loglevel: 'debug' });
+    const learn = (): void => settings.learnSaved(saved.map(([name, value]) => ({ name, value })));
+    set('hz', '30');
+    learn();
+    expect(get('hz', 'timeout', 'loglevel')).to.deep.equal({ hz: '30', timeout: '9', loglevel: 'debug' });
+    expect(settings.changed).to.deep.equal([{ name: 'hz', value: '30' }]);
+    settings = new Settings([['loglevel', 'warning']]);
+    learn();
+    expect(get('loglevel')).to.deep.equal({ loglevel: 'warning' });
+  });
+
+  it('refuse more clients than this process can have, but take them from another server', () => {
+    settings.refusalOfMaxclients = (wanted) => (wanted > 50 ? 'too many' : undefined);
+    expect([set('maxclients', '51'), settings.wantedClients]).to.deep.equal([
+      'maxclients: too many',
+      undefined,
+    ]);
+    settings.learn('maxclients', '51');
+    expect(settings.wantedClients).to.equal(51);
   });
 
   it('know the policies of Redis 8.8', () => {

@@ -13,9 +13,9 @@ function startedWith(...lines: readonly string[]): Settings {
   const setup = setupOf(directivesIn('redis.conf', lines), { env: {}, hash: String, pathOf: () => '/data' });
   if ('complaints' in setup) throw new Error(setup.complaints.join('\n'));
   const settings = new Settings();
-  const server = { port: 6379, connectionsMax: 100, closeIdleAfter: ignore, limitBulks: ignore };
+  const server = { port: 6379, connectionsMax: 100 };
   const coordination = { follow: ignore };
-  const deps = { settings, server, limitStrings: ignore, coordination, live: {} };
+  const deps = { settings, server, coordination, live: {} };
   applySettings(setup, deps as unknown as Parameters<typeof applySettings>[1]); // Without a file it uses no more.
   return settings;
 }

@@ -80,12 +80,8 @@ describe('the advice of a refusal', () => {
   it('works at the gateway and at a slave of a ring', async () => {
     const cluster = await sharedCluster();
     const gateway = { host: HOST, port: cluster.ports.port };
-    const rows: readonly Row[] = [
-      ['CONFIG SET timeout 9', 'use CLIENT KILL', 'CLIENT KILL MAXAGE 9999'],
-      ...ROWS,
-    ];
-    await follow(rows, gateway);
+    await follow(ROWS, gateway);
     const { owner } = await cluster.where('a');
-    await follow(rows, { host: HOST, port: owner.port }, gateway);
+    await follow(ROWS, { host: HOST, port: owner.port }, gateway);
   });
 });

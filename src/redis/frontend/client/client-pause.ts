@@ -43,6 +43,8 @@ export class ClientPause {
   readonly #queue: PolledWaitQueue;
   #until = 0;
   #isForAll = false;
+  /** Whether a pause may be in force of which this server has yet to hear. */
+  #isUnknown = false;
 
   constructor(deps: ClientPauseDeps, scripts: KnownScripts) {
     this.#deps = deps;
@@ -51,7 +53,7 @@ export class ClientPause {
   }
 
   get isOn(): boolean {
-    return this.#until > 0;
+    return this.#until > 0 || this.#isUnknown;
   }
 
   get state(): PauseState {
@@ -63,6 +65,16 @@ export class ClientPause {
   adopt({ leftMs, isForAll }: PauseState): void {
     this.unpause();
     if (leftMs > 0) this.#extend(leftMs, isForAll);
+  }
+
+  /** Holds writes back until the returned function is called, while a starting server meets the others. */
+  awaitOthers(): () => void {
+    this.#isUnknown = true;
+    return () => {
+      this.#isUnknown = false;
+      this.onChange(this.isOn);
+      this.#queue.wakeAll();
+    };
   }
 
   /** The clients that are held back. */
@@ -77,7 +89,7 @@ export class ClientPause {
     args: readonly Buffer[],
     queued: readonly Command[],
   ): boolean {
-    if (this.#until === 0) return false;
+    if (!this.isOn) return false;
     const commands = spec.name === 'exec' ? queued : [{ spec, args }];
     const mustWait = this.#isForAll ? !leadsToUnpause(spec, args) : this.concerns(commands);
     if (!mustWait) return false;
@@ -92,7 +104,7 @@ export class ClientPause {
 
   /** Like `holds`, for the command inside `PIAZZA ONCE` or a similar wrapper. */
   holdsCarried(client: PolledClient, args: readonly Buffer[]): boolean {
-    if (this.#until === 0) return false;
+    if (!this.isOn) return false;
     const carried = commandIn(args);
     const checked = checkCommand(carried);
     return !(checked instanceof Failure) && this.holds(client, checked.spec, carried, []);

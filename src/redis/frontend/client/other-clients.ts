@@ -1,6 +1,7 @@
 /**
- * Lets CLIENT and INFO cover the clients of all servers when several servers act as one Redis (protocol, M6). Client
- * lists are not replicated. Instead, a command runs locally, under its user's ACL, and is then broadcast.
+ * Lets CLIENT at a gateway cover the clients of all servers (protocol, M6). Among the machines of one Redis, so do the *reports*:
+ * INFO, the logs and HOTKEYS. Client lists are not replicated. Instead, a command runs locally, under its user's ACL,
+ * and is then broadcast.
  *
  *     CLIENT LIST, KILL, UNBLOCK, PAUSE, UNPAUSE ─► here ─► at the others ─► one reply (`client-questions.ts`)
  *     HOTKEYS                                    ─► here ─► at the others ─► one reply (`hot-keys/machines.ts`)
@@ -15,7 +16,7 @@ import type { Machines, MeshReplies } from '../../mesh/machines.ts';
 import { PublishReceipt } from '../../mesh/receipt.ts';
 import { hotKeysSpreadOf } from '../hot-keys/machines.ts';
 import { reportNeededBy, resetQuestionOf } from '../info/reporting-commands.ts';
-import type { Client, DispatcherConnection, Finish } from '../session/role.ts';
+import type { Client, DispatcherConnection, DispatcherOptions, Finish } from '../session/role.ts';
 import { redirectIn } from '../tracking/tracking-options.ts';
 import type { Queued } from '../transactions/transaction.ts';
 import {
@@ -46,6 +47,17 @@ const isListing = (command: Queued): boolean => isSubcommand(command, 'list') ||
 const isTracking = (command: Queued): boolean =>
   command.spec.name === 'client' && isSubcommand(command, 'tracking');
 
+/** The id of the client to which CLIENT TRACKING redirects. */
+const targetOf = (command: Queued): number | undefined =>
+  isTracking(command) ? redirectIn(command.args.slice(3)) : undefined;
+
+/** Undefined for a slave's dispatcher, whose commands concern only its own clients. */
+export const otherClientsOf = (
+  dispatcher: OwnClientsDeps,
+  { coversAllClients = false, isOneOfSeveral = false }: DispatcherOptions,
+): OtherClients | undefined =>
+  coversAllClients || isOneOfSeveral ? new OtherClients(dispatcher, isOneOfSeveral) : undefined;
+
 export class OtherClients {
   readonly own: OwnClients;
   readonly #machines: Machines;
@@ -55,10 +67,10 @@ export class OtherClients {
   /** The other machines' replies for a queued command, fetched before its transaction runs. */
   readonly #foreseen = new WeakMap<Queued, MeshReplies>();
 
-  constructor(dispatcher: OwnClientsDeps) {
+  constructor(dispatcher: OwnClientsDeps, sharesReports: boolean) {
     this.#dispatcher = dispatcher;
     this.#machines = dispatcher.pubsub.machines;
-    this.own = new OwnClients(dispatcher);
+    this.own = new OwnClients(dispatcher, sharesReports);
   }
 
   /** Returns true if the other machines must be asked first. The client is then held back, or its command refused. */
@@ -66,18 +78,32 @@ export class OtherClients {
     const { connection, transaction } = client;
     const { name } = command.spec;
     if (name !== 'exec' && (name !== 'client' || transaction.isOpen)) return false;
+    if (this.#awaitsStart(client, command)) return true;
     const refusal = this.#prepared.get(connection);
     if (refusal !== undefined) connection.reply(refusal);
     if (this.#prepared.delete(connection)) return refusal !== undefined;
     return name === 'exec' ? this.#foresee(client) : this.#findTarget(connection, command);
   }
 
+  /** A starting server does not know yet whom to ask, so it would report success for its own clients alone. */
+  #awaitsStart({ connection, transaction }: Client, command: Queued): boolean {
+    const { pubsub } = this.#dispatcher;
+    if (!pubsub.isStarting) return false;
+    const commands = command.spec.name === 'exec' ? transaction.queued : [command];
+    if (!commands.some((one) => this.#spreadIn(one) !== undefined || targetOf(one) !== undefined))
+      return false;
+    const suspended = suspend(connection);
+    pubsub.whenStarted(() => suspended.resume());
+    return true;
+  }
+
   /** Answers the command and returns true if it concerns the other machines. `here` runs it at this machine. */
   takes(connection: DispatcherConnection, command: Queued, here: () => Reply): boolean {
-    const needed = reportNeededBy(command);
-    if (needed !== undefined) {
+    const { reports } = this.own;
+    const needed = reports && reportNeededBy(command);
+    if (reports !== undefined && needed !== undefined) {
       const ticket = suspendUntilReply(connection, connection.defer());
-      this.own.reports.refresh(needed === 'details', () => {
+      reports.refresh(needed === 'details', () => {
         const reply = here();
         this.#spreadReset(command, () => ticket.answer(reply));
       });
@@ -108,7 +134,7 @@ export class OtherClients {
    * server does not answer, the connection is closed, which tells the client that the outcome is unknown.
    */
   finishOf(connection: DispatcherConnection, all: readonly Queued[], finish: Finish): Finish {
-    if (!all.some((one) => this.#spreadIn(one) !== undefined || resetQuestionOf(one) !== undefined))
+    if (!all.some((one) => this.#spreadIn(one) !== undefined || this.#resetIn(one) !== undefined))
       return finish;
     const release = connection.withhold(0);
     return (theirs) => {
@@ -140,8 +166,13 @@ export class OtherClients {
 
   /** Decoding a queued command's arguments is costly, so the name is checked first. */
   #spreadIn(command: Queued): Spread | undefined {
-    if (command.spec.name === 'hotkeys') return hotKeysSpreadOf(command.args, this.#dispatcher.hotKeys);
+    if (command.spec.name === 'hotkeys' && this.own.sharesReports)
+      return hotKeysSpreadOf(command.args, this.#dispatcher.hotKeys);
     return command.spec.name === 'client' ? spreadOf(command.args) : undefined;
+  }
+
+  #resetIn(command: Queued): readonly Buffer[] | undefined {
+    return this.own.sharesReports ? resetQuestionOf(command) : undefined;
   }
 
   #ask({ args }: Queued, spread: Spread, then: (outcome: MeshReplies) => void): void {
@@ -150,7 +181,7 @@ export class OtherClients {
 
   /** Broadcasts a reset of statistics. A timeout is ignored: a slow server still resets when the request arrives. */
   #spreadReset(command: Queued, then: () => void): void {
-    const args = resetQuestionOf(command);
+    const args = this.#resetIn(command);
     if (args === undefined) then();
     else this.#machines.ask({ args, waitMs: LIST_WAIT_MS }, then);
   }
@@ -158,10 +189,11 @@ export class OtherClients {
   #foresee({ connection, transaction }: Client): boolean {
     const { queued } = transaction;
     const spread = queued.filter((command) => this.#spreadIn(command) !== undefined || isTracking(command));
-    const needed = queued.map(reportNeededBy);
+    const needed = this.own.sharesReports ? queued.map(reportNeededBy) : [];
     const hasInfo = needed.some((one) => one !== undefined);
-    if (spread.length > IN_TRANSACTION_MAX) transaction.spoil();
-    if (spread.length > IN_TRANSACTION_MAX || (spread.length === 0 && !hasInfo)) return false;
+    const isTooMany = spread.length > IN_TRANSACTION_MAX && this.#machines.areAny;
+    if (isTooMany) transaction.spoil();
+    if (isTooMany || (spread.length === 0 && !hasInfo)) return false;
     const receipt = new PublishReceipt();
     const settle = (): void => receipt.settle(0);
     for (const command of spread) {
@@ -172,7 +204,7 @@ export class OtherClients {
       });
     }
     if (hasInfo) receipt.expect();
-    if (hasInfo) this.own.reports.refresh(needed.includes('details'), settle);
+    if (hasInfo) this.own.reports?.refresh(needed.includes('details'), settle);
     return this.#awaits(connection, receipt, () => undefined);
   }
 
@@ -200,7 +232,7 @@ export class OtherClients {
 
   /** Finds the machine of the client to which `CLIENT TRACKING` redirects. */
   #askForTarget(command: Queued, then: (outcome: MeshReplies) => void): void {
-    const id = isSubcommand(command, 'tracking') ? redirectIn(command.args.slice(3)) : undefined;
+    const id = targetOf(command);
     const { redirects } = this.own;
     if (id === undefined || (this.#dispatcher.sessionOf(id) ?? redirects.targetOf(id)) !== undefined)
       return then(NOBODY);

@@ -5,7 +5,7 @@
  *
  * | question | answer |
  * | --- | --- |
- * | `client version subcommand …` | the reply of CLIENT. `version` is the sender's pause version (see below) |
+ * | `client version subcommand …` | the reply of CLIENT. `version` is the sender's pause version (`shared-pause.ts`) |
  * | `counts sections`, `counts details` | statistics (`info/other-reports.ts`), sent after any new log entries |
  * | `hotkeys subcommand …` | the reply of HOTKEYS; for GET, this machine's result (`hot-keys/machines.ts`) |
  * | `reset-counts`, `reset-spikes event …` | OK, after CONFIG RESETSTAT or LATENCY RESET here |
@@ -14,15 +14,15 @@
  * | `is-blocked id` | 1 or 0 |
  * | `target id` | 1 if the client is here. It is then sent invalidations (`tracking/redirects.ts`) |
  *
- * Servers also send each other their CLIENT PAUSE state whenever they connect. Every PAUSE and UNPAUSE increments a
- * version, so that a server that missed an UNPAUSE cannot reinstate the pause.
+ * Only the machines of one Redis share *reports*: statistics, logs, hot keys and MONITOR. Any other gateway answers
+ * questions about them with nil.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
-import { Failure, OK, type Reply } from '../../../common/reply.ts';
+import { OK, type Reply } from '../../../common/reply.ts';
 import { textOf } from '../../resp/errors.ts';
 import { isKeyword } from '../../resp/parse/keyword.ts';
 import type { Subscribers } from '../pubsub/subscribers.ts';
-import { type Item, itemOf, numberIn } from '../../mesh/frames.ts';
+import type { Item } from '../../mesh/frames.ts';
 import { type Participant, slaveIn } from '../../mesh/machines.ts';
 import type { PubSub } from '../pubsub/pubsub.ts';
 import { replyOfRewrite } from '../../settings/rewrites.ts';
@@ -32,7 +32,7 @@ import { SharedLogs } from '../info/shared-logs.ts';
 import { ownReport, resetCounts } from '../info/whole-info.ts';
 import type { SessionDeps } from '../session/session.ts';
 import { Redirects } from '../tracking/redirects.ts';
-import { aboutOthers } from './client-commands.ts';
+import { LocalClients, unknownQuestion } from './local-clients.ts';
 
 /** What this file needs from `dispatcher.ts`. */
 export interface OwnClientsDeps extends SessionDeps {
@@ -40,69 +40,70 @@ export interface OwnClientsDeps extends SessionDeps {
   readonly subscribers: Subscribers;
 }
 
-const unknownQuestion = new Failure('ERR invalid request from another machine');
-
 export const argsOf = (...args: readonly string[]): readonly Buffer[] => args.map((arg) => Buffer.from(arg));
-
-const isAboutPause = (arg: Buffer = EMPTY): boolean => isKeyword(arg, 'pause') || isKeyword(arg, 'unpause');
 
 export class OwnClients implements Participant {
   readonly redirects: Redirects;
   readonly #dispatcher: OwnClientsDeps;
-  readonly reports: OtherReports;
-  readonly #logs: SharedLogs;
-  #pauseVersion = 0;
+  /** Both are undefined unless this server shares its reports. */
+  readonly reports: OtherReports | undefined;
+  readonly #logs: SharedLogs | undefined;
+  readonly #local: LocalClients;
 
-  constructor(dispatcher: OwnClientsDeps) {
+  constructor(dispatcher: OwnClientsDeps, sharesReports: boolean) {
     this.#dispatcher = dispatcher;
+    this.#local = new LocalClients(dispatcher);
     this.redirects = new Redirects(dispatcher.pubsub.machines, dispatcher.tracking);
-    this.reports = new OtherReports(dispatcher.pubsub.machines);
-    this.#logs = sharedLogsOf(dispatcher);
+    this.reports = sharesReports ? new OtherReports(dispatcher.pubsub.machines) : undefined;
+    this.#logs = sharesReports ? sharedLogsOf(dispatcher) : undefined;
     dispatcher.tracking.trackingClients.remoteTargetOf = (id) => this.redirects.targetOf(id);
-    dispatcher.subscribers.monitors.isShared = true;
+    dispatcher.subscribers.monitors.isShared = sharesReports;
     dispatcher.pubsub.machines.join(this);
+    if (dispatcher.pubsub.isStarting) dispatcher.pubsub.whenStarted(dispatcher.pause.awaitOthers());
+  }
+
+  get sharesReports(): boolean {
+    return this.reports !== undefined;
   }
 
   /** Builds the request that forwards a CLIENT or HOTKEYS command to the other servers, after it has run here. */
   questionOf([name = EMPTY, ...args]: readonly Buffer[]): readonly Buffer[] {
     if (isKeyword(name, 'hotkeys')) return [...argsOf('hotkeys'), ...args];
-    if (isAboutPause(args[0])) this.#pauseVersion += 1;
-    return [...argsOf('client', `${this.#pauseVersion}`), ...args];
+    const version = this.#local.pause.versionFor(args[0], this.#dispatcher.nowMs);
+    return [...argsOf('client', `${version}`), ...args];
   }
 
   allShared(): readonly Item[] {
-    const { leftMs, isForAll } = this.#dispatcher.pause.state;
-    const pause = itemOf('pause', `${this.#pauseVersion}`, `${leftMs} ${isForAll ? 'all' : 'write'}`);
+    const pause = this.#local.pause.item;
+    if (this.#logs === undefined) return [pause];
     return [pause, this.#dispatcher.subscribers.monitors.item, ...this.#logs.items];
   }
 
   answer(args: readonly Buffer[], machine: string, then: (reply: Reply) => void): void {
-    if (!isKeyword(args[0] ?? EMPTY, 'rewritten')) return then(this.#replyTo(args, machine));
+    if (!isKeyword(args[0] ?? EMPTY, 'rewritten'))
+      return then(this.#local.replyTo(args) ?? this.#replyTo(args, machine));
     const { settings, pubsub } = this.#dispatcher;
+    if (settings.saveInCluster !== undefined) return then(OK);
     settings.rewrites.follow((failure) =>
       then(replyOfRewrite(failure && `at ${slaveIn(pubsub.name ?? '')}: ${failure}`)),
     );
   }
 
   #replyTo([kind = EMPTY, ...args]: readonly Buffer[], machine: string): Reply {
-    if (isKeyword(kind, 'client')) return this.#run(args);
-    if (isKeyword(kind, 'hotkeys')) return answerToMachine([kind, ...args], this.#dispatcher.hotKeys);
-    const told = this.#aboutMachine(kind, args);
-    if (told !== undefined) return told;
+    if (!isKeyword(kind, 'target')) return this.sharesReports ? this.#aboutMachine(kind, args) : undefined;
     const session = this.#dispatcher.sessionOf(Number(args[0]?.toString('latin1')));
-    if (isKeyword(kind, 'is-blocked'))
-      return Number(session !== undefined && this.#dispatcher.blocked.isWaiting(session));
-    if (!isKeyword(kind, 'target')) return unknownQuestion;
     if (session !== undefined) this.redirects.named(session, machine);
     return Number(session !== undefined);
   }
 
-  /** Answers a request about the server as a whole. Returns undefined for a request about a single client. */
+  /** Answers a request about the server's reports. */
   #aboutMachine(kind: Buffer, args: readonly Buffer[]): Reply {
     const dispatcher = this.#dispatcher;
     switch (textOf(kind)) {
+      case 'hotkeys':
+        return answerToMachine([kind, ...args], dispatcher.hotKeys);
       case 'counts':
-        this.#logs.flush();
+        this.#logs?.flush();
         return answerWith(ownReport(dispatcher, isKeyword(args[0] ?? EMPTY, 'details')));
       case 'trace':
         return dispatcher.subscribers.monitors.traceNamed(textOf(args[0]));
@@ -113,36 +114,21 @@ export class OwnClients implements Participant {
         dispatcher.latencyMonitor.reset(args.map(textOf));
         return OK;
       default:
-        return undefined;
+        return unknownQuestion;
     }
   }
 
   heard(item: Item, machine: string): void {
-    if (item.kind === 'log') return this.#logs.heard(item);
-    if (item.kind === 'pause') return this.#onPause(item);
-    this.#dispatcher.subscribers.monitors.heard(item, machine);
+    if (item.kind === 'log') return this.#logs?.heard(item);
+    this.#local.heard(item);
+    if (this.sharesReports) this.#dispatcher.subscribers.monitors.heard(item, machine);
     this.redirects.heard(item);
   }
 
   lost(machine: string): void {
-    this.reports.lost(machine);
+    this.reports?.lost(machine);
     this.#dispatcher.subscribers.monitors.lost(machine);
     this.redirects.lost(machine);
-  }
-
-  /** Runs another machine's CLIENT command. `args` has the pause version in place of the command's name. */
-  #run(args: readonly Buffer[]): Reply {
-    const [version = EMPTY, arg] = args;
-    if (isAboutPause(arg)) this.#pauseVersion = Math.max(this.#pauseVersion, numberIn(version) ?? 0);
-    return aboutOthers(args, this.#dispatcher) ?? unknownQuestion;
-  }
-
-  #onPause({ name, value }: Item): void {
-    const version = numberIn(name) ?? 0;
-    if (version <= this.#pauseVersion) return;
-    this.#pauseVersion = version;
-    const [leftMs, mode] = value.toString('latin1').split(' ');
-    this.#dispatcher.pause.adopt({ leftMs: Number(leftMs), isForAll: mode === 'all' });
   }
 }
 

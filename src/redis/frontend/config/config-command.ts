@@ -21,12 +21,15 @@ export const config: SessionCommand = ([, arg = EMPTY, ...more], session, deps) 
     return new Pairs(found.map((one) => [one[0], valueOf(one, session, deps)] as const));
   }
   if (isKeyword(arg, 'set')) return overruledIn(more, settings).length > 0 ? overruled : settings.set(more);
-  // If there is a configuration file, `config-rewrite.ts` has already handled REWRITE.
-  if (isKeyword(arg, 'rewrite')) return noFile;
+  // Outside a transaction, `config-rewrite.ts` has already handled REWRITE if there is a place to save.
+  if (isKeyword(arg, 'rewrite'))
+    return settings.saveInCluster === undefined && !settings.rewrites.hasFile ? noFile : rewriteInTransaction;
   if (!isKeyword(arg, 'resetstat')) return help;
   resetCounts(deps);
   return OK;
 };
+
+const rewriteInTransaction = new Failure('ERR CONFIG REWRITE must be sent outside a transaction');
 
 function valueOf(
   [name, value]: Named,

@@ -11,6 +11,7 @@ import {
 } from '../../../common/maxmemory.ts';
 import { REQUEST_ARG_BYTES_MAX, USERS_BYTES_MAX } from '../../../common/message/control-fields.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
+import { type SavedSettings, savedSettings } from '../../../common/saved-settings.ts';
 import { flag, list, oneOf, optional, REFUSED, text, union } from '../../../common/wire/shape.ts';
 import type { UsersChange } from '../../acl/change.ts';
 import { type LibrariesChange, librariesTooLong } from '../scripting/libraries.ts';
@@ -26,6 +27,8 @@ export type SettingChange =
   | { readonly kind: 'maxmemory'; readonly change: MaxmemoryChange }
   /** A standby coordination server was restarted with a different `maxmemory` or eviction policy in its options. */
   | { readonly kind: 'options'; readonly change: MaxmemoryEdit }
+  /** CONFIG REWRITE at a server other than `piazza-server`. */
+  | { readonly kind: 'settings'; readonly change: SavedSettings }
   | { readonly kind: 'dump'; readonly change: DumpLoad };
 
 const CHANGE = 'CHANGE';
@@ -48,6 +51,7 @@ const settingChange = union<SettingChange>({
   functions: { change: librariesChange, isRepeatable: flag },
   maxmemory: { change: maxmemoryChange },
   options: { change: maxmemoryEdit },
+  settings: { change: savedSettings },
   dump: { change: dumpLoad },
 });
 

@@ -14,4 +14,4 @@ export const takesSlowConfig = (
   others: OtherClients | undefined,
 ): boolean =>
   passOnMaxmemoryChange(connection, command, settings) ||
-  answerRewrite(connection, command, settings.rewrites, others);
+  answerRewrite(connection, command, settings, others);

@@ -15,6 +15,7 @@ import type { CommandSpec } from '../../commands/registry.ts';
 import { isKeyword } from '../../resp/parse/keyword.ts';
 import type { CachedScript, ScriptCache } from '../scripting/script-cache.ts';
 import type { Settings } from '../../settings/settings.ts';
+import { ClientIds } from '../../mesh/client-ids.ts';
 import { type Item, itemOf } from '../../mesh/frames.ts';
 import { Machines } from '../../mesh/machines.ts';
 import { type Gap, Mesh, type MeshEvents } from '../../mesh/mesh.ts';
@@ -48,6 +49,8 @@ export interface SubscriberSet {
 export interface PubSubOptions extends Pick<Clock, 'after' | 'wall'> {
   /** This process' unique name in the mesh. Without a name, no other server can connect to it. */
   readonly name?: string;
+  /** This machine's index in `--servers`, if that option is given. */
+  readonly machine?: number | undefined;
   /** Runs `then` at the end of this turn. */
   readonly soon: (then: () => void) => void;
   readonly isBusy?: MeshEvents['isBusy'];
@@ -61,6 +64,7 @@ export class PubSub {
   readonly users: SharedUsers;
   readonly mesh: Mesh;
   readonly machines: Machines;
+  readonly clientIds: ClientIds;
   readonly scripts: RunningScripts;
   readonly dispatchers = new Set<SubscriberSet>();
   readonly #options: PubSubOptions;
@@ -83,12 +87,19 @@ export class PubSub {
       allShared: () => this.#allShared(),
       met: () => {
         this.machines.review();
+        this.clientIds.keep(this.mesh.peers);
         this.scripts.review();
         this.#lookIfStarted();
       },
       dropped: (peer, why) => log?.info(`no longer sending messages to ${peer}: ${why}`),
     });
     this.machines = new Machines(this.mesh, (ms, then) => options.after(ms, then));
+    this.clientIds = new ClientIds({
+      name: options.name ?? '',
+      machine: options.machine,
+      wall: () => options.wall(),
+      share: (item) => this.mesh.share(item),
+    });
     this.scripts = new RunningScripts(this.mesh, (ms, then) => options.after(ms, then));
     this.users = new SharedUsers(
       (item) => this.mesh.share(item),
@@ -174,6 +185,7 @@ export class PubSub {
   #allShared(): readonly Item[] {
     const scripts = this.#options.scriptCache.newest(SCRIPT_BYTES_MAX).map(scriptItem);
     return [
+      this.clientIds.item,
       ...this.machines.items,
       ...scripts,
       ...this.#settings.items,
@@ -186,6 +198,7 @@ export class PubSub {
     const { scriptCache } = this.#options;
     if (this.scripts.heard({ kind, name, value }, peer)) return;
     if (kind === 'script') scriptCache.learn(value, name.toString('latin1') === LOADED);
+    else if (kind === 'tag') this.clientIds.heard({ kind, name, value }, peer);
     else if (kind === 'flush') scriptCache.clear();
     else if (SETTING_KINDS.includes(kind)) this.#settings.heard({ kind, name, value });
     else if (kind.startsWith('users')) this.users.heard({ kind, name, value });

@@ -32,7 +32,7 @@ import { Subscribers } from '../pubsub/subscribers.ts';
 import { block } from '../blocking/blocking-command.ts';
 import { takesWait } from '../blocking/replica-wait.ts';
 import { ClientPause } from '../client/client-pause.ts';
-import { OtherClients } from '../client/other-clients.ts';
+import { type OtherClients, otherClientsOf } from '../client/other-clients.ts';
 import { MonitorFeed } from '../client/monitor-feed.ts';
 import { isUsersChange } from './acl-command.ts';
 import { HotKeys } from '../hot-keys/hot-keys.ts';
@@ -157,7 +157,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     this.#scriptCalls = new ScriptCalls({ server: this, monitors, now: () => clock.now() });
     scripts.observerOf = (...run) => this.#scriptCalls.observerOf(...run);
     configuration.follow(({ trackedMax }) => this.tracking.limitTo(trackedMax));
-    this.#others = options.isOneOfSeveral === true ? new OtherClients(this) : undefined;
+    this.#others = otherClientsOf(this, options);
     this.#multi = new MultiCommands(role, options, {
       others: this.#others,
       pause: this.pause,
@@ -379,10 +379,9 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   }
 
   #run(client: C, spec: CommandSpec, request: Request): void {
-    const { args } = request;
-    const refusal = this.#role.refusalOf?.(client, spec, args);
+    const refusal = this.#role.refusalOf?.(client, spec, request.args);
     if (refusal !== undefined) return refuse(client, refusal);
-    if (!client.transaction.concerns(spec) || !this.#multi.queue(client, { spec, args }))
+    if (!client.transaction.concerns(spec) || !this.#multi.queue(client, { spec, args: request.args }))
       this.#answer(client, spec, request);
   }
 

@@ -151,7 +151,9 @@ export interface DispatcherOptions extends Pick<Stoppable, 'shutDown' | 'saving'
   readonly pubsub?: PubSub | undefined;
   /** That of the process' first dispatcher, if this is a further one. */
   readonly hotKeys?: HotKeys | undefined;
-  /** Whether this server is one of several that act as a single Redis (`client/other-clients.ts`). */
+  /** Whether CLIENT covers the clients of all servers, as it does at a gateway (`client/other-clients.ts`). */
+  readonly coversAllClients?: boolean | undefined;
+  /** Whether this server is one of several that act as a single Redis, which also add up their statistics and logs. */
   readonly isOneOfSeveral?: boolean | undefined;
   /** Whether the topology names this dispatcher's ports, so that each answers only for itself. */
   readonly isNode?: boolean | undefined;

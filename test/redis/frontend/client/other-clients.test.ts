@@ -2,36 +2,16 @@
 import { expect } from 'chai';
 
 import { key } from '../../../../src/common/ids.ts';
-import { NO_LIST, OK } from '../../../../src/common/reply.ts';
+import { OK } from '../../../../src/common/reply.ts';
 import { itemOf } from '../../../../src/redis/mesh/frames.ts';
 import { TICK_MS } from '../../../../src/redis/mesh/mesh.ts';
-import {
-  type Client,
-  Dispatcher,
-  type RoleCommands,
-} from '../../../../src/redis/frontend/session/dispatcher.ts';
-import { Transaction } from '../../../../src/redis/frontend/transactions/transaction.ts';
+import { type Client, Dispatcher } from '../../../../src/redis/frontend/session/dispatcher.ts';
 import { usersFrom } from '../../../../src/redis/acl/users.ts';
 import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
 import { dispatcherOptionsOf } from '../../../support/fakes/dispatcher-options.ts';
 import { HandClock } from '../../../support/fakes/hand-clock.ts';
 import { type Server, World } from '../../mesh/mesh-world.ts';
-
-/** It has no data: every command on keys is answered OK, and every list is empty. */
-const role: RoleCommands<Client> = {
-  clientOf: (connection) => ({ connection, transaction: new Transaction(), isServer: false }),
-  databases: () => 16,
-  batchTaken: () => undefined,
-  closed: () => undefined,
-  onKeys: ({ connection }) => connection.reply(OK),
-  ask: (_client, _spec, _request, ticket) => ticket.answer(NO_LIST),
-  wait: (_client, _command, wait) => () => wait.outcome.answer(NO_LIST),
-  onAllKeys: ({ connection }) => connection.reply(OK),
-  onTransaction: ({ connection }, _, finish) => connection.reply(finish === undefined ? [OK] : finish([OK])),
-  onPiazza: ({ connection }) => connection.reply(OK),
-  clusterReply: () => OK,
-  onUsersChange: () => undefined,
-};
+import { role } from './empty-role.ts';
 
 interface Machine {
   readonly server: Server;
