@@ -344,8 +344,8 @@ export class Settings {
         return echoing(`ERR Unknown option or number of arguments for CONFIG SET - '${typed}'`);
       if (PROTECTED.includes(first)) return failed(name, "can't set protected config");
       if (atStartOnly.includes(first)) return failed(name, IMMUTABLE);
-      if (seen.has(name)) return failed(name, 'duplicate parameter');
-      seen.add(name);
+      if (seen.has(first)) return failed(name, 'duplicate parameter');
+      seen.add(first);
     }
     return undefined;
   }

@@ -40,8 +40,6 @@ function valueOf(
     return Buffer.from(settings.passwords.inForceFor(accounts, accounts.readableBy(session)), 'latin1');
   const overruling = overrulingValueOf(name, settings.storedSearch);
   if (overruling !== undefined) return Buffer.from(overruling);
-  // Valkey omits the flag `n` when it shows `A`, even though `n` is in effect.
-  if (name === 'notify-keyspace-events') return Buffer.from(value.replace(/^An/, 'A'));
   return Buffer.from(name === 'databases' ? `${Math.max(1, databases ?? DATABASES_PRESET)}` : value);
 }
 
