@@ -5,7 +5,6 @@
  *     forget    it is dead, and no data depends on it ─► durable ─► removed
  *     veto      see `veto.ts`
  *     forfeit   lost ─► a new, empty configuration ─► durable ─► announced
- *     upgrade   nothing is left to do, since the first leader of a release migrates the metadata log
  *     transfer  see `transfer.ts`
  *
  * "Durable" means that the change is committed to the cluster's metadata log. A partition is lost if no live slave has
@@ -81,8 +80,6 @@ function textOf(order: AdminCommand): Phrase {
   switch (order.kind) {
     case 'forfeit':
       return phrase`forfeit ${partitionsPhrase(order.partitions.length)}`;
-    case 'upgrade':
-      return 'finish the upgrade';
     case 'transfer':
       return 'move the master';
     case 'backup-done':
@@ -116,8 +113,6 @@ function carryOut(
       return noteArchive(state, order.report);
     case 'forfeit':
       return forfeitLost(state, order.partitions);
-    case 'upgrade':
-      return undefined;
     default:
       return unreachable(order);
   }

@@ -21,8 +21,6 @@ export type AdminCommand =
   | { readonly kind: 'veto'; readonly slave: SlaveId; readonly isOn: boolean }
   /** Lost partitions start again, empty. */
   | { readonly kind: 'forfeit'; readonly partitions: readonly Partition[] }
-  /** Succeeds at once: a cluster that serves has finished its upgrade. */
-  | { readonly kind: 'upgrade' }
   /** Moves a single-partition cluster to another owner (`SENTINEL FAILOVER`). */
   | { readonly kind: 'transfer' }
   /** A complete backup has just finished. */
