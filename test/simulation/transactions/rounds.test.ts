@@ -497,6 +497,8 @@ describe('a round that counts all keys and writes', () => {
     ring.pass(5_000);
     expect([scene.say('GET', other), scene.say('GET', read)]).to.deep.equal(['o', 'r']);
     expect(scene.send(0, ['SET', other, 'new'], ['GET', read]).replies).to.deep.equal(['OK', 'r']);
+    const lone = scene.send(scene.ownerOf(kept), ['SET', other, 'newer'], ['GET', read]);
+    expect(lone.replies).to.deep.equal(['OK', 'r']);
     for (const command of [
       ['GET', kept],
       ['SET', read, 'new'],

@@ -406,9 +406,10 @@ function evaluateRead(
   const reading = readingOf(request);
   writeSet.lookups = lookupsFor(state, replica, state.host.now, request);
   // A WATCH must not begin before the lock's end, which would count as a write.
+  const watched = reading.run.kind === 'read' && reading.run.awaitsWrites === true ? request.keys : [];
   const named = lockAmong(
     replica,
-    request.keys.map((key) => writeSet.databaseMap.storedKey(key)),
+    watched.map((key) => writeSet.databaseMap.storedKey(key)),
   );
   if (named !== undefined) return awaitLock(state, replica, request, named);
   readView.begin(maySpan(request, reading.run));
