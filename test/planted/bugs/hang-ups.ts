@@ -71,4 +71,26 @@ export const hangUps: readonly Bug[] = [
     test,
     edits: [{ file: 'src/slave/serving/links/dead-gateways.ts', find: 'dead.length === 0', replace: 'true' }],
   },
+  {
+    name: 'long-turn-goes-unnoticed',
+    rule: 'E13',
+    leavesOut: 'A busy gateway forwards a write that its client has given up meanwhile.',
+    test,
+    edits: [
+      { file: 'src/gateway/standstill.ts', find: 'if (passedMs >= GIVEN_UP_MS)', replace: 'if (false)' },
+    ],
+  },
+  {
+    name: 'any-hang-up-in-a-long-turn-gives-up',
+    rule: 'E13',
+    leavesOut: 'A busy gateway drops the write of a client that has sent and closed.',
+    test,
+    edits: [
+      {
+        file: 'src/redis/frontend/connections/input-end.ts',
+        find: "silenceMs >= GIVEN_UP_MS ? 'yes' : 'no'",
+        replace: "'yes'",
+      },
+    ],
+  },
 ];

@@ -56,7 +56,7 @@ export const holds: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/serving/rounds/participant.ts',
-        find: 'now >= host.busy.deadlineOf(heardAt(one), DROP_AFTER_MS)',
+        find: 'now >= host.busy.deadlineOf(heardAt(one), patienceMs)',
         replace: 'false',
       },
     ],
@@ -264,6 +264,30 @@ export const holds: readonly Bug[] = [
         find: 'replica.prepared.get(key)?.stored ?? stored',
         replace: 'stored',
       },
+    ],
+  },
+  {
+    name: 'read-passes-an-expired-key',
+    rule: 'Y5',
+    leavesOut: 'A key is reported as gone that a round has found alive.',
+    test: SCENES,
+    isOfTransactions: true,
+    edits: [
+      {
+        file: 'src/slave/serving/requests/read-view.ts',
+        find: ' && writeSet.expired.length === 0',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'rounds-weigh',
+    rule: 'C1',
+    leavesOut: 'Seals and answers evict keys far below maxmemory.',
+    test: SCENES,
+    isOfTransactions: true,
+    edits: [
+      { file: 'src/redis/keyspace/weight.ts', find: 'if (isOfTransaction(key)) return 0;', replace: '' },
     ],
   },
 ];

@@ -5,6 +5,7 @@ import { connect, type Socket } from 'node:net';
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
+import { GIVEN_UP_MS } from '../../../src/redis/frontend/connections/input-end.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { keepDefaultTimings } from '../../support/processes/patient.ts';
 import {
@@ -135,6 +136,35 @@ for (const sockets of ['auto', 'net'])
       expect(cluster.story).to.include('this process stood still');
     });
   });
+
+describe('a gateway whose turn is long, but no standstill', () => {
+  it('runs the write of a client that has sent and closed, and not one that was given up', async () => {
+    const coordination = ['--failure-timeout', '8000'];
+    const cluster = await ClusterProcesses.start({ slaves: 3, coordination });
+    try {
+      const gateway = { host: HOST, port: cluster.ports.port };
+      const owner = { host: HOST, port: (await cluster.where('state')).owner.port };
+      const known = await sent(gateway, 'PING\r\n');
+      await once(known, 'data');
+      cluster.coordination.signal('SIGSTOP');
+      known.write('SET state running\r\n');
+      const queued = await sent(gateway, 'SET state running\r\nSET other running\r\n');
+      const muted = await sent(gateway, 'CLIENT REPLY OFF\r\nSET muted 1\r\n');
+      await once(connect(gateway).end('SET forgotten 1\r\n').resume(), 'finish');
+      // eslint-disable-next-line eslint-js/no-restricted-syntax -- The clients must wait long enough to have given up.
+      await pause(2 * GIVEN_UP_MS);
+      for (const socket of [known, queued, muted]) socket.destroy();
+      await eventually(owner, 'SET state done', 'OK');
+      cluster.coordination.signal('SIGCONT');
+      await eventually(gateway, 'MGET forgotten muted', '1,1');
+      await eventually(gateway, 'MSET later 1 other done', 'OK');
+      expect(await ask(gateway, 'GET', 'state')).to.equal('done');
+      expect(cluster.story).not.to.include('stood still');
+    } finally {
+      await cluster.end();
+    }
+  });
+});
 
 describe('three machines, with a client that hangs up', () => {
   let servers: readonly PiazzaServer[];
