@@ -78,6 +78,7 @@ describe('the page about search', function () {
   it('shows the error of a query in place of results, until another index is picked', async () => {
     await search('jobs', '@cost:[1');
     await page.locator('.refusal', { hasText: 'Syntax error' }).waitFor();
+    await page.getByText('Close the [ with a ].').waitFor();
     expect(await rows('Results').count()).to.equal(0);
     await page.getByLabel('Index', { exact: true }).selectOption({ label: HOSTILE });
     await page.locator('.refusal').waitFor({ state: 'detached', timeout: 10_000 });

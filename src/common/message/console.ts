@@ -70,6 +70,10 @@ export interface Visitor {
   readonly user: string;
   /** Whether the browser has sent a login, and so can log out. */
   readonly hasLogin: boolean;
+  /** Whether the user and the server allow changes of any key. */
+  readonly mayEdit: boolean;
+  /** The orders about slaves that they allow. */
+  readonly orders: readonly ('drain' | 'forget')[];
   /** The client address of the answering server. Omitted until it has joined the cluster. */
   readonly server?: string | undefined;
 }

@@ -13,6 +13,11 @@ export interface Check {
   readonly is: Text | undefined;
   /** The message for the user if the check fails. */
   readonly otherwise: string;
+  /**
+   * Set for the check of the value that is edited, which the user may overrule after seeing what is stored now. It
+   * turns a reply into that value, or into undefined if the element is gone.
+   */
+  readonly valueIn?: (reply: Text) => Text | undefined;
 }
 
 export interface Edit {
@@ -28,6 +33,12 @@ export const unchanged = (command: Command, is: Text | undefined): Check => ({
   command,
   is,
   otherwise: CHANGED,
+});
+
+/** The edit, to be written over the value of which its check now gets this reply. All other checks remain. */
+export const overruled = (edit: Edit, reply: Text): Edit => ({
+  ...edit,
+  checks: edit.checks.map((check) => (check.valueIn === undefined ? check : { ...check, is: reply })),
 });
 
 /**

@@ -63,7 +63,7 @@ const hash: Kind = {
     return field === name ? { checks, writes } : renaming({ ...adding, writes }, { ...removal, checks });
   },
   remove: (key, { row }) => ({
-    checks: [unchanged(['HGET', key, nameOf(row)], row.cells[1])],
+    checks: [{ ...unchanged(['HGET', key, nameOf(row)], row.cells[1]), valueIn: (value) => value }],
     writes: [['HDEL', key, nameOf(row)]],
   }),
 };
@@ -114,7 +114,9 @@ const zset: Kind = {
     return renaming(this.add(key, cells, undefined), removal);
   },
   remove: (key, { row }) => ({
-    checks: [unchanged(['ZSCORE', key, nameOf(row)], row.cells[1])],
+    checks: [
+      { ...unchanged(['ZSCORE', key, nameOf(row)], row.cells[1]), valueIn: (score) => cellOf(SCORE, score) },
+    ],
     writes: [['ZREM', key, nameOf(row)]],
   }),
 };

@@ -18,7 +18,7 @@ import { Machines } from './machines.tsx';
 import { Overview } from './overview.tsx';
 import type { RingProps } from './ring.tsx';
 import { Statistics } from './statistics.tsx';
-import { VisitorNote } from './visitor.tsx';
+import { useVisitor, VisitorNote } from './visitor.tsx';
 import { DatabaseChoice } from './widgets.tsx';
 import { useKeyPartition } from '../io/key-partition.ts';
 import type { Sharding } from '../../common/slot.ts';
@@ -36,6 +36,7 @@ export function App({ live }: { readonly live: LiveUpdates }) {
   const { sceneHistory, trouble } = live;
   const scene =
     (playing.isLive ? sceneHistory.latest : sceneHistory.sceneAt(playing.at)) ?? sceneHistory.latest;
+  const visitor = useVisitor(trouble === undefined);
   const found = useFound(key, scene?.settings);
   if (scene === undefined)
     return (
@@ -48,7 +49,7 @@ export function App({ live }: { readonly live: LiveUpdates }) {
   return (
     <>
       <Header page={page} onScheme={onScheme}>
-        <VisitorNote isReached={trouble === undefined} />
+        <VisitorNote visitor={visitor} />
         {page === 'ring' && partitions > 1 ? <Lookup name={key} onLook={look} /> : undefined}
       </Header>
       <Banner diagnosis={present.diagnosis} hasWarnings={page === 'ring'} />
@@ -60,10 +61,17 @@ export function App({ live }: { readonly live: LiveUpdates }) {
           playing={playing}
           found={found}
           present={present}
+          orders={visitor?.orders ?? []}
         />
       ) : undefined}
       {page === 'statistics' ? <Statistics live={live} isOneList={hasOneList(present)} /> : undefined}
-      <Tools page={page} scene={sceneHistory.latest ?? scene} theme={theme} present={present} />
+      <Tools
+        page={page}
+        scene={sceneHistory.latest ?? scene}
+        theme={theme}
+        present={present}
+        isReadOnly={visitor?.mayEdit === false}
+      />
     </>
   );
 }
@@ -71,10 +79,11 @@ export function App({ live }: { readonly live: LiveUpdates }) {
 interface ToolsProps extends Pick<RingProps, 'scene' | 'theme'> {
   readonly page: Page;
   readonly present: Present;
+  readonly isReadOnly: boolean;
 }
 
 /** The pages that always show live data, even during a replay. */
-function Tools({ page, scene, theme, present }: ToolsProps) {
+function Tools({ page, scene, theme, present, isReadOnly }: ToolsProps) {
   const { status, lastStatus, diagnosis } = present;
   const count = scene.settings.databases ?? 1;
   const [chosen, select] = useTabState('database', 0);
@@ -85,7 +94,9 @@ function Tools({ page, scene, theme, present }: ToolsProps) {
       {page === 'machines' ? (
         <Machines status={status} findings={diagnosis.findings} scene={scene} theme={theme} />
       ) : undefined}
-      {page === 'data' ? <LazyData scene={scene} theme={theme} databases={databases} /> : undefined}
+      {page === 'data' ? (
+        <LazyData scene={scene} theme={theme} databases={databases} isReadOnly={isReadOnly} />
+      ) : undefined}
       {page === 'clients' && lastStatus ? (
         <LazyReport page={page} scene={scene} status={status} isOneList={isOneRedis(lastStatus)} />
       ) : undefined}

@@ -51,7 +51,7 @@ export function HotKeys({ scene, isOneList }: HotKeysProps) {
   const summary = hotKeysIn(replies.replies.slice(0, isOneList ? 1 : Infinity).map(({ reply }) => reply));
   const [label, command] = summary.active > 0 ? ['Stop', ['HOTKEYS', 'STOP']] : ['Track for a minute', START];
   const send = (): void => start(() => runEverywhere(command, isOneList).finally(replies.reload));
-  const tools = (
+  const tools = replies.replies.length > 0 && (
     <button disabled={isRunning} onClick={send}>
       {label}
     </button>

@@ -58,7 +58,7 @@ const isOutdated = (headline: Headline | undefined, seen: string): boolean =>
 
 function figuresOf(scene: Scene, state: string): readonly string[] {
   const keys = keysIn(scene);
-  const isCounted = keys !== undefined && keys > 0 && state !== 'unavailable' && state !== 'unknown';
+  const isCounted = keys !== undefined && !['unavailable', 'unknown', 'starting'].includes(state);
   return [
     ...(isCounted ? [amount(keys, 'key', 'keys')] : []),
     ...(state === 'healthy' ? [replicasText(scene.settings)] : []),

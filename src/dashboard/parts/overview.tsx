@@ -16,16 +16,16 @@ import { Charts } from './charts.tsx';
 import { EventLog, Incidents } from './events.tsx';
 import { Replication } from './replication.tsx';
 import { Ring, type RingProps } from './ring.tsx';
-import { Slaves } from './slaves.tsx';
+import { Slaves, type SlavesProps } from './slaves.tsx';
 import { Timeline } from './timeline.tsx';
 
-interface OverviewProps extends Pick<RingProps, 'scene' | 'theme' | 'found'> {
+interface OverviewProps extends Pick<RingProps, 'scene' | 'theme' | 'found'>, Pick<SlavesProps, 'orders'> {
   readonly sceneHistory: SceneHistory;
   readonly playing: Playing;
   readonly present: Present;
 }
 
-export function Overview({ scene, sceneHistory, theme, playing, found, present }: OverviewProps) {
+export function Overview({ scene, sceneHistory, theme, playing, found, present, orders }: OverviewProps) {
   const [chosen, onChoose] = useState<string>();
   const [opened, open] = useState<string>();
   const onOpen = (slave: string): void => open(slave === opened ? undefined : slave);
@@ -57,6 +57,7 @@ export function Overview({ scene, sceneHistory, theme, playing, found, present }
     opened,
     onOpen,
     isLive,
+    orders,
     isKnown,
     areMachines,
   };

@@ -31,9 +31,12 @@ export const ReportPage = ({ title, found, replies, tools, children }: ReportPag
   </main>
 );
 
-function progressText(found: string, { replies, asked }: ServerReplies): string {
+function progressText(found: string, { replies, failures, asked }: ServerReplies): string {
   if (asked === undefined) return 'loading…';
-  if (replies.length === 0) return 'no server has answered';
+  if (replies.length === 0)
+    return failures.some((text) => text.includes(': NOPERM '))
+      ? 'your user may not see this'
+      : 'no server has answered';
   return asked === 1 ? found : `${found} from ${replies.length} of ${amount(asked, 'server', 'servers')}`;
 }
 

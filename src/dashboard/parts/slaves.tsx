@@ -28,6 +28,8 @@ export interface SlavesProps {
   readonly onOpen: (slave: string) => void;
   /** Whether live data is shown. Slaves cannot be drained or forgotten during a replay. */
   readonly isLive: boolean;
+  /** The orders that the visitor may give. */
+  readonly orders: readonly AdminAction['kind'][];
   /** Whether a leading coordination server is reporting. If not, `scene` may be stale. */
   readonly isKnown: boolean;
   /** Whether the cluster acts as one Redis. Slaves are then listed as machines, by address. */
@@ -38,7 +40,7 @@ export interface SlavesProps {
 const TALL_MAX = 6;
 
 export function Slaves(props: SlavesProps) {
-  const { scene, sceneHistory, at, isLive, isKnown, areMachines } = props;
+  const { scene, sceneHistory, at, isLive, orders, isKnown, areMachines } = props;
   const { slaves, settings } = scene;
   const held = useMemo(() => heldOf(scene), [scene]);
   const [order, give] = useState<AdminAction>();
@@ -63,7 +65,9 @@ export function Slaves(props: SlavesProps) {
             most={most}
             held={held.get(slave.id) ?? NO_PARTITIONS}
             heartbeats={<Heartbeats slave={slave.id} windows={windows} usual={usual} />}
-            onOrder={isLive ? give : undefined}
+            onOrder={
+              isLive && orders.includes(slave.state === 'dead' ? 'forget' : 'drain') ? give : undefined
+            }
           />
         ))}
       </ul>

@@ -7,8 +7,10 @@ import { shown } from '../keys.ts';
 import { ErrorMessage } from './widgets.tsx';
 
 /** `isReached` says whether the server is reachable. The login is fetched again whenever that changes. */
-export function VisitorNote({ isReached }: { readonly isReached: boolean }) {
-  const { value: visitor } = useAsked(() => fetchJson<Visitor>('visitor', POST), [isReached]);
+export const useVisitor = (isReached: boolean): Visitor | undefined =>
+  useAsked(() => fetchJson<Visitor>('visitor', POST), [isReached]).value;
+
+export function VisitorNote({ visitor }: { readonly visitor: Visitor | undefined }) {
   const { start, error } = useAction();
   // No error is shown here, because the page's banner already says why the server does not answer.
   if (visitor === undefined) return undefined;

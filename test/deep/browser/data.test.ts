@@ -296,6 +296,8 @@ describe('the data browser', function () {
       await data.panel.getByLabel('Time to live').fill('99999999999999999999');
       await data.press('Set');
       await data.see(/^Time to live must be/);
+      await data.press('Reload');
+      await data.press('Discard', data.dialog);
       await data.press('New key', data.page.locator('.keys'));
       await data.dialog.getByLabel('Time to live').fill('99999999999999999999');
       await data.fill({ Name: 'lasting' });
@@ -325,6 +327,7 @@ describe('the data browser', function () {
       await data.press('Save');
       await data.see('This has changed since it was loaded');
       await data.press('Reload');
+      await data.press('Discard', data.dialog);
       await data.panel.locator('.refusal').waitFor({ state: 'detached' });
     });
 

@@ -16,12 +16,10 @@ import { type ConsoleOptions, consoleRoute, serversRoute } from './console.ts';
 import { dashboardFiles } from './dashboard-files.ts';
 import type { LiveFeed } from './live-feed.ts';
 import { type HttpOptions, type HttpRoute, sendText } from './server.ts';
-import { logoutRoute, visitorRoute } from './login-routes.ts';
+import { logoutRoute, type VisitorOptions, visitorRoute } from './login-routes.ts';
 
-export interface DashboardOptions extends ConsoleOptions {
+export interface DashboardOptions extends ConsoleOptions, VisitorOptions {
   readonly live: LiveFeed;
-  /** The address of this server for clients. */
-  readonly ownAddress: () => string | undefined;
   /** The text that clients other than browsers get at `/`. */
   readonly text: (request: IncomingMessage) => string;
 }
@@ -56,7 +54,7 @@ export function dashboardRoutes(options: DashboardOptions): Required<Pick<HttpOp
       ['/commands', order(commandsRoute(options))],
       ['/console', order(consoleRoute(options))],
       ['/servers', order(serversRoute(options))],
-      ['/visitor', order(visitorRoute(options.ownAddress))],
+      ['/visitor', order(visitorRoute(options))],
       ['/logout', order(logoutRoute)],
     ]),
   };

@@ -105,6 +105,7 @@ export async function bindPages(
       const own = serversOf(sources, config).find(({ slave }) => slave === sources.beside);
       return own && formatAddress(own);
     },
+    accounts,
     names: accounts.names,
     mayWrite: () => httpWrites === 'yes' || (httpWrites === 'auto' && (isLoopback(host) || !accounts.isOpen)),
   });

@@ -3,7 +3,7 @@ import type { Command } from '../../../common/message/console.ts';
 import { addAll } from '../../../common/util/add-to.ts';
 import { errorIn, isCut, leavesOf, listOf, scalarOf, type Text } from '../../replies.ts';
 import { run, runOne } from '../../io/commands.ts';
-import { CHANGED, type Edit, markOf, scriptOf } from '../edit.ts';
+import { CHANGED, type Check, type Edit, markOf, scriptOf } from '../edit.ts';
 import { type Kind, NO_EXPIRY, type Page, PAGE_ROWS, type Reader, type Row } from '../kind.ts';
 import { askFitting, type Located, PER_SCAN } from './keyspace.ts';
 
@@ -84,14 +84,35 @@ export async function apply({ database, key }: Located, edit: Edit): Promise<voi
   if (reply !== 0) throw new Error(edit.checks[Number(scalarOf(reply)) - 1]?.otherwise ?? CHANGED);
 }
 
+const replyTo = async ({ command }: Check, database: number): Promise<Text | undefined> =>
+  scalarOf(leavesOf(await runOne(command, { database }))[0]);
+
+export interface NewerValue {
+  /** What the edit's check gets now, and the value in that reply. */
+  readonly reply: Text;
+  readonly value: Text;
+}
+
+/**
+ * The value that has taken the place of the edited one. Undefined if the element is unchanged or gone, or if the edit
+ * goes by an index, at which another element may be by now.
+ */
+export async function newerValueOf({ database }: Located, edit: Edit): Promise<NewerValue | undefined> {
+  const check =
+    edit.isByIndex === true ? undefined : edit.checks.find(({ valueIn }) => valueIn !== undefined);
+  const reply = check && (await replyTo(check, database));
+  if (reply === undefined || markOf(reply) === markOf(check?.is)) return undefined;
+  const value = check?.valueIn?.(reply);
+  return value === undefined ? undefined : { reply, value };
+}
+
 const NO_SCRIPTS = /^NOPERM .*'eval'/;
 
 /**
  * The fallback for a user who may not run scripts. Another client's write can then come between a check and our write.
  */
 async function applyInSteps(database: number, { checks, writes }: Edit): Promise<void> {
-  for (const { command, is, otherwise } of checks)
-    if (markOf(scalarOf(leavesOf(await runOne(command, { database }))[0])) !== markOf(is))
-      throw new Error(otherwise);
+  for (const check of checks)
+    if (markOf(await replyTo(check, database)) !== markOf(check.is)) throw new Error(check.otherwise);
   for (const command of writes) await runOne(command, { database });
 }

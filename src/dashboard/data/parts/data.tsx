@@ -10,22 +10,33 @@ import type { Located } from '../io/keyspace.ts';
 import { KeyList } from './key-list.tsx';
 import { KeyPanel } from './key-panel.tsx';
 import { NewKey } from './new-key.tsx';
+import { useTyping } from './typed.tsx';
 
 export interface DataProps {
   readonly scene: Scene;
   readonly theme: Theme;
   readonly databases: Parameters<typeof DatabaseChoice>[0];
+  readonly isReadOnly: boolean;
 }
 
-export function Data({ scene, theme, databases }: DataProps) {
+export function Data({ scene, theme, databases, isReadOnly }: DataProps) {
   const { database } = databases;
   const [chosen, choose] = useTabState<Located | undefined>('open-key', undefined);
   const [isAdding, setAdding] = useState(false);
   const [listings, onKeysChanged] = useRefresh();
   const [edits, onEdited] = useRefresh();
   const opened = chosen?.database === database ? chosen : undefined;
-  const onListChanged = (key: string | undefined): void => {
-    choose(key === undefined ? undefined : { database, key });
+  const [typing, question] = useTyping();
+  const onOpen = (key: string): void => {
+    if (key !== opened?.key) typing.leave(() => choose({ database, key }));
+  };
+  const onAdded = (key: string): void => {
+    onOpen(key);
+    onKeysChanged();
+  };
+  const onDeleted = (): void => {
+    typing.type({ value: undefined, seconds: undefined });
+    choose(undefined);
     onKeysChanged();
   };
   return (
@@ -35,10 +46,11 @@ export function Data({ scene, theme, databases }: DataProps) {
         listings={listings}
         edits={edits}
         opened={opened?.key}
-        onOpen={(key) => choose({ database, key })}
-        onNew={() => setAdding(true)}
+        onOpen={onOpen}
+        onNew={isReadOnly ? undefined : () => setAdding(true)}
+        onReload={onKeysChanged}
       >
-        <DatabaseChoice {...databases} />
+        <DatabaseChoice {...databases} onChoose={(other) => typing.leave(() => databases.onChoose(other))} />
       </KeyList>
       {opened === undefined ? (
         <p class="empty">Select a key to see and change its value.</p>
@@ -49,12 +61,15 @@ export function Data({ scene, theme, databases }: DataProps) {
           theme={theme}
           located={opened}
           onEdited={onEdited}
-          onDeleted={() => onListChanged(undefined)}
+          onDeleted={onDeleted}
+          typing={typing}
+          isReadOnly={isReadOnly}
         />
       )}
       {isAdding ? (
-        <NewKey database={database} onAdded={onListChanged} onClose={() => setAdding(false)} />
+        <NewKey database={database} onAdded={onAdded} onClose={() => setAdding(false)} />
       ) : undefined}
+      {question}
     </main>
   );
 }

@@ -10,6 +10,6 @@ export function DocumentValue(props: ValueProps) {
   const { value: tree, error } = useAsked(() => import('../tree/io/entry.tsx'), []);
   useEffect(() => {
     if (place.current) tree?.show(place.current, props);
-  }, [tree, props.facts]);
+  }, [tree, props.facts, props.isReadOnly]);
   return error === undefined ? <div class="rows" ref={place} /> : <ErrorMessage text={error} />;
 }

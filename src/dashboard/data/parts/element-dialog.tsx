@@ -1,28 +1,49 @@
 /** The dialog that adds, changes or deletes an element of a collection. */
 import { useState } from 'preact/hooks';
 
+import { messageOf } from '../../../common/util/thrown.ts';
 import { isCut } from '../../replies.ts';
 import { useAction } from '../../io/requests.ts';
 import { Dialog, ErrorMessage } from '../../parts/widgets.tsx';
-import type { Edit } from '../edit.ts';
-import { apply } from '../io/elements.ts';
+import { CHANGED, type Edit, overruled } from '../edit.ts';
+import { apply, type NewerValue, newerValueOf } from '../io/elements.ts';
 import type { Located } from '../io/keyspace.ts';
 import type { Chosen, Editing } from '../kind.ts';
 import { cellOf } from '../kinds.ts';
 import { type Draft, draftOf, valuesOf } from '../value-draft.ts';
-import { BLANK, Delete, Fields, PairButtons } from './fields.tsx';
+import { BLANK, Delete, Fields, PairButtons, StoredNow } from './fields.tsx';
 
 interface ElementDialogProps {
   readonly located: Located;
   readonly kind: Editing;
   /** The element to edit, or undefined when adding a new element. */
   readonly chosen: Chosen | undefined;
+  readonly isReadOnly: boolean;
   /** Called after every edit, even a refused one, because a refusal may mean that the page is out of date. */
   readonly onChanged: () => void;
   readonly onClose: () => void;
 }
 
-export function ElementDialog({ located, kind, chosen, onChanged, onClose }: ElementDialogProps) {
+const OPEN_AGAIN = 'It may have been moved or deleted: copy what you have typed, cancel, and open it again.';
+
+/** Applies edits. After a refusal, `newer` is what another client has written, and the next edit replaces that. */
+function useEdits(located: Located) {
+  const [newer, setNewer] = useState<NewerValue>();
+  const write = async (wanted: Edit): Promise<void> => {
+    const edit = newer === undefined ? wanted : overruled(wanted, newer.reply);
+    try {
+      await apply(located, edit);
+    } catch (refusal) {
+      if (messageOf(refusal) !== CHANGED) throw refusal;
+      const found = await newerValueOf(located, edit);
+      setNewer(found);
+      throw found === undefined ? new Error(`${CHANGED} ${OPEN_AGAIN}`) : refusal;
+    }
+  };
+  return { newer, write };
+}
+
+export function ElementDialog({ located, kind, chosen, isReadOnly, onChanged, onClose }: ElementDialogProps) {
   const { key } = located;
   const { columns, units, places } = kind;
   const stored = chosen?.row.cells;
@@ -32,17 +53,18 @@ export function ElementDialog({ located, kind, chosen, onChanged, onClose }: Ele
   const [drafts, setDrafts] = useState(untouched);
   const [place, setPlace] = useState(places?.[0]);
   const { start, isRunning, error } = useAction();
+  const { newer, write } = useEdits(located);
   const carryOut = (editOf: () => Edit | undefined): void =>
     start(async () => {
       const edit = editOf();
       if (edit === undefined) return;
-      await apply(located, edit).finally(onChanged);
+      await write(edit).finally(onChanged);
       onClose();
     });
   const saving = (): Edit | undefined =>
     chosen ? kind.change?.(key, chosen, valuesOf(drafts)) : kind.add?.(key, valuesOf(drafts), place);
   const isUntouched = chosen !== undefined && drafts.every(({ text }, at) => text === untouched[at]?.text);
-  const isFixed = stored !== undefined && (kind.change === undefined || stored.some(isCut));
+  const isFixed = stored !== undefined && (isReadOnly || kind.change === undefined || stored.some(isCut));
   return (
     <Dialog
       class="wide"
@@ -52,19 +74,20 @@ export function ElementDialog({ located, kind, chosen, onChanged, onClose }: Ele
     >
       <Fields names={columns} drafts={drafts} stored={stored} onChange={isFixed ? undefined : setDrafts} />
       {kind.hasPairs && !isFixed ? <PairButtons drafts={drafts} onChange={setDrafts} /> : undefined}
+      {newer && <StoredNow value={newer.value} />}
       <ErrorMessage text={error} />
       <footer>
-        {chosen === undefined ? (
-          places && <Places places={places} onChoose={setPlace} />
-        ) : (
-          <Delete what={units[0]} onDelete={() => carryOut(() => kind.remove?.(key, chosen))} />
-        )}
+        {chosen === undefined
+          ? places && <Places places={places} onChoose={setPlace} />
+          : !isReadOnly && (
+              <Delete what={units[0]} onDelete={() => carryOut(() => kind.remove?.(key, chosen))} />
+            )}
         <span class="gap" />
         <button type="button" onClick={onClose}>
           Cancel
         </button>
         <button class="main" hidden={isFixed} disabled={isUntouched || isRunning}>
-          Save
+          {newer === undefined ? 'Save' : 'Save anyway'}
         </button>
       </footer>
     </Dialog>

@@ -9,22 +9,18 @@ import { dateAndTime } from '../../io/clock.ts';
 import { ErrorMessage } from '../../parts/widgets.tsx';
 import { markOf } from '../edit.ts';
 import { readPage, type ReadRow, wholeRow, withExpiries } from '../io/elements.ts';
-import type { Facts, Located } from '../io/keyspace.ts';
 import type { Chosen, Kind } from '../kind.ts';
 import { cellOf } from '../kinds.ts';
 import { timeInId } from '../stream.ts';
 import { ElementDialog } from './element-dialog.tsx';
-import { NAMES } from './fields.tsx';
+import { NAMES, type ValueProps } from './fields.tsx';
 import { FIRST_PAGE, Pager, Search, type Shown } from './paging.tsx';
 
-interface ElementsProps {
-  readonly located: Located;
+interface ElementsProps extends ValueProps {
   readonly kind: Kind;
-  readonly facts: Facts;
-  readonly onChanged: () => void;
 }
 
-export function Elements({ located, kind, facts, onChanged }: ElementsProps) {
+export function Elements({ located, kind, facts, isReadOnly, onChanged }: ElementsProps) {
   const { database, key } = located;
   const [place, go] = useState(FIRST_PAGE);
   const [opened, open] = useState<{ readonly chosen?: Chosen }>();
@@ -48,7 +44,7 @@ export function Elements({ located, kind, facts, onChanged }: ElementsProps) {
     <>
       <Search hint={kind.searchHint} go={go}>
         <span class="gap" />
-        <button type="button" class="main" onClick={() => open({})}>
+        <button type="button" class="main" hidden={isReadOnly} onClick={() => open({})}>
           Add {kind.units[0]}
         </button>
       </Search>
@@ -66,6 +62,7 @@ export function Elements({ located, kind, facts, onChanged }: ElementsProps) {
           located={located}
           kind={kind}
           chosen={opened.chosen}
+          isReadOnly={isReadOnly}
           onChanged={onChanged}
           onClose={() => open(undefined)}
         />

@@ -7,13 +7,15 @@ import { bytesOf, shown } from '../../keys.ts';
 import { isCut, type Text } from '../../replies.ts';
 import { type Facts, type Located, typeNameOf } from '../io/keyspace.ts';
 import { SCORE } from '../kinds.ts';
-import type { Draft } from '../value-draft.ts';
+import { type Draft, draftOf } from '../value-draft.ts';
 
 /** The props of the components that show the value of a key. */
 export interface ValueProps {
   readonly located: Located;
   /** The key's type, size and TTL. Each reload creates a new object, which reruns the effects that depend on it. */
   readonly facts: Facts;
+  /** Whether the user may change nothing, so that no change is offered. */
+  readonly isReadOnly: boolean;
   readonly onChanged: () => void;
 }
 
@@ -131,7 +133,8 @@ export const PairButtons = ({ drafts, onChange }: PairButtonsProps) => (
 
 interface SecondsProps {
   readonly value: string;
-  readonly onChange: (seconds: string) => void;
+  /** Without it, the field is read-only. */
+  readonly onChange: ((seconds: string) => void) | undefined;
 }
 
 export const Seconds = ({ value, onChange }: SecondsProps) => (
@@ -142,28 +145,31 @@ export const Seconds = ({ value, onChange }: SecondsProps) => (
       min={1}
       placeholder="no limit"
       value={value}
-      onInput={({ currentTarget }) => onChange(currentTarget.value)}
+      readOnly={onChange === undefined}
+      onInput={({ currentTarget }) => onChange?.(currentTarget.value)}
     />{' '}
     s
   </label>
 );
 
+/** The value that another client has written since the user began to edit. */
+export const StoredNow = ({ value }: { readonly value: Text }) => (
+  <Field name="Stored now" draft={draftOf(value)} stored={value} onChange={undefined} />
+);
+
+/** The first button stays in its place when the question appears, so that it keeps the keyboard's focus. */
 export function Delete({ what, onDelete }: { readonly what: string; readonly onDelete: () => void }) {
   const [isAsked, ask] = useState(false);
-  if (!isAsked)
-    return (
-      <button type="button" class="danger" onClick={() => ask(true)}>
-        Delete {what}…
-      </button>
-    );
   return (
     <span class="ask">
-      <button type="button" onClick={() => ask(false)}>
-        Keep
+      <button type="button" class={isAsked ? '' : 'danger'} onClick={() => ask(!isAsked)}>
+        {isAsked ? 'Keep' : `Delete ${what}…`}
       </button>{' '}
-      <button type="button" class="danger" onClick={onDelete}>
-        Delete for good
-      </button>
+      {isAsked && (
+        <button type="button" class="danger" onClick={onDelete}>
+          Delete for good
+        </button>
+      )}
     </span>
   );
 }

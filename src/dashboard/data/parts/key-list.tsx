@@ -33,7 +33,9 @@ interface KeyListProps {
   readonly edits: number;
   readonly opened: string | undefined;
   readonly onOpen: (key: string) => void;
-  readonly onNew: () => void;
+  /** Undefined if the user may not add keys. */
+  readonly onNew: (() => void) | undefined;
+  readonly onReload: () => void;
   readonly children: preact.ComponentChildren;
 }
 
@@ -55,7 +57,7 @@ const searchFor = (typed: string): Search => ({
 });
 
 export function KeyList(props: KeyListProps) {
-  const { database, listings, onNew, children } = props;
+  const { database, listings, onNew, onReload, children } = props;
   const [{ typed, pattern, prefix }, search] = useTabState('key-search', searchFor(''));
   const onFolder = (name: string): void =>
     search({ typed: shownText(name), pattern: prefixPattern(name), prefix: name });
@@ -74,8 +76,9 @@ export function KeyList(props: KeyListProps) {
           placeholder="Prefix or pattern"
           aria-label="Keys that begin with this, or match this pattern"
           onInput={({ currentTarget }) => search(searchFor(currentTarget.value))}
+          onKeyDown={({ key, isComposing }) => key === 'Enter' && !isComposing && onReload()}
         />
-        <button onClick={onNew}>New key</button>
+        {onNew && <button onClick={onNew}>New key</button>}
       </div>
       <Path prefix={prefix ?? ''} onOpen={onFolder} />
       <ErrorMessage text={error} />
@@ -85,19 +88,31 @@ export function KeyList(props: KeyListProps) {
         level={level}
         isWhole={found?.cursor === undefined}
         onFolder={onFolder}
+        summaryWithout={(gone) =>
+          error === undefined && <Summary found={found} gone={gone} onMore={more} onReload={onReload} />
+        }
       />
-      {error === undefined ? (
-        <p class="soft" role="status">
-          {found === undefined ? 'Looking for keys…' : completeness(found)}{' '}
-          {found?.cursor === undefined ? undefined : <button onClick={more}>Scan more</button>}
-        </p>
-      ) : undefined}
     </section>
   );
 }
 
-const completeness = ({ keys, cursor }: FoundKeys): string =>
-  `${amount(keys.length, 'key', 'keys')} found${cursor === undefined ? '.' : ' so far. This list is not complete.'}`;
+interface SummaryProps extends Pick<KeyListProps, 'onReload'> {
+  readonly found: FoundKeys | undefined;
+  /** How many of the keys that were found no longer exist. */
+  readonly gone: number;
+  readonly onMore: () => void;
+}
+
+const Summary = ({ found, gone, onMore, onReload }: SummaryProps) => (
+  <p class="soft" role="status">
+    {found === undefined ? 'Looking for keys…' : completeness(found, gone)}{' '}
+    {found?.cursor === undefined ? undefined : <button onClick={onMore}>Scan more</button>}{' '}
+    {found && <button onClick={onReload}>Scan again</button>}
+  </p>
+);
+
+const completeness = ({ keys, cursor }: FoundKeys, gone: number): string =>
+  `${amount(keys.length - gone, 'key', 'keys')} found${cursor === undefined ? '.' : ' so far. This list is not complete.'}`;
 
 interface Keyspace {
   readonly found?: FoundKeys | undefined;
@@ -160,9 +175,11 @@ interface KeysProps extends KeyListProps {
   /** Whether the scan has covered all keys of the database. */
   readonly isWhole: boolean;
   readonly onFolder: (prefix: string) => void;
+  /** Renders the line below the list, given how many of the listed keys no longer exist. */
+  readonly summaryWithout: (gone: number) => preact.ComponentChildren;
 }
 
-function Keys({ database, edits, level, isWhole, opened, onOpen, onFolder }: KeysProps) {
+function Keys({ database, edits, level, isWhole, opened, onOpen, onFolder, summaryWithout }: KeysProps) {
   const [count, show] = useState(SHOWN);
   const folders = level.folders.slice(0, count);
   const keys = level.keys.slice(0, count - folders.length);
@@ -171,35 +188,39 @@ function Keys({ database, edits, level, isWhole, opened, onOpen, onFolder }: Key
     return new Map(keys.map((key, at) => [key, all[at]]));
   }, [level, count, edits]);
   const left = level.folders.length + level.keys.length - count;
+  const gone = keys.filter((key) => facts?.has(key) === true && facts.get(key) === undefined).length;
   return (
-    <div class="card rows">
-      <table>
-        <Headings names={['Key', 'Type', 'Size', 'Expires']} />
-        <tbody>
-          {folders.map(({ prefix, keys: inside }) => (
-            <tr key={`folder ${prefix}`} class="folder" onClick={() => onFolder(prefix)}>
-              <Name text={shown(prefix)} />
-              <td />
-              <td colSpan={2}>
-                {grouped(inside)}
-                {isWhole ? '' : ' or more'} keys
-              </td>
-            </tr>
-          ))}
-          {keys.map((key) => (
-            <tr key={`key ${key}`} class={key === opened ? 'open' : ''} onClick={() => onOpen(key)}>
-              <Name text={shown(key)} />
-              {facts?.has(key) === true ? <FactCells facts={facts.get(key)} /> : <td colSpan={3} />}
-            </tr>
-          ))}
-        </tbody>
-      </table>
-      {left > 0 ? (
-        <button class="more" onClick={() => show(count + SHOWN)}>
-          Show {Math.min(SHOWN, left)} more
-        </button>
-      ) : undefined}
-    </div>
+    <>
+      <div class="card rows">
+        <table>
+          <Headings names={['Key', 'Type', 'Size', 'Expires']} />
+          <tbody>
+            {folders.map(({ prefix, keys: inside }) => (
+              <tr key={`folder ${prefix}`} class="folder" onClick={() => onFolder(prefix)}>
+                <Name text={shown(prefix)} />
+                <td />
+                <td colSpan={2}>
+                  {grouped(inside)}
+                  {isWhole ? '' : ' or more'} keys
+                </td>
+              </tr>
+            ))}
+            {keys.map((key) => (
+              <tr key={`key ${key}`} class={key === opened ? 'open' : ''} onClick={() => onOpen(key)}>
+                <Name text={shown(key)} />
+                {facts?.has(key) === true ? <FactCells facts={facts.get(key)} /> : <td colSpan={3} />}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+        {left > 0 ? (
+          <button class="more" onClick={() => show(count + SHOWN)}>
+            Show {Math.min(SHOWN, left)} more
+          </button>
+        ) : undefined}
+      </div>
+      {summaryWithout(gone)}
+    </>
   );
 }
 

@@ -1,5 +1,5 @@
 /** The panel for one key: its type, size, partition, time to live and value. */
-import { useRef, useState } from 'preact/hooks';
+import { useRef } from 'preact/hooks';
 
 import { bytesText } from '../../../common/text/amounts.ts';
 import { hueOf, type Theme } from '../../hues.ts';
@@ -18,17 +18,20 @@ import { Delete, Seconds, Type, type ValueProps } from './fields.tsx';
 import { Groups } from './groups.tsx';
 import { ModuleValue } from './module-value.tsx';
 import { StringValue } from './string-value.tsx';
+import type { Typing } from './typed.tsx';
 import { useKeyPartition } from '../../io/key-partition.ts';
 
 interface KeyPanelProps {
   readonly scene: Scene;
   readonly theme: Theme;
   readonly located: Located;
+  readonly typing: Typing;
+  readonly isReadOnly: boolean;
   readonly onEdited: () => void;
   readonly onDeleted: () => void;
 }
 
-export function KeyPanel({ scene, theme, located, onEdited, onDeleted }: KeyPanelProps) {
+export function KeyPanel({ scene, theme, located, typing, isReadOnly, onEdited, onDeleted }: KeyPanelProps) {
   const { database, key } = located;
   const [loads, load] = useRefresh();
   const { value, error } = useAsked(async () => (await factsOf(database, [key]))[0] ?? GONE, [loads]);
@@ -40,12 +43,13 @@ export function KeyPanel({ scene, theme, located, onEdited, onDeleted }: KeyPane
     load();
     onEdited();
   };
+  const shared = { located, typing, isReadOnly, onChanged: reload };
   return (
     <section class="card panel" aria-label="Key">
       <header>
         {facts && <Type type={facts.type} />}
         <h2 class="key">{shown(key)}</h2>
-        <button onClick={reload}>Reload</button>
+        <button onClick={() => typing.leave(reload)}>Reload</button>
       </header>
       <ErrorMessage text={typeof value === 'string' ? value : error} />
       {facts && (
@@ -56,9 +60,9 @@ export function KeyPanel({ scene, theme, located, onEdited, onDeleted }: KeyPane
               <Place scene={scene} theme={theme} located={located} />
             ) : undefined}
           </p>
-          <Lifetime located={located} facts={facts} onChanged={reload} onDeleted={onDeleted} />
+          <Lifetime {...shared} facts={facts} onDeleted={onDeleted} />
           {facts.type === 'stream' ? <Groups located={located} facts={facts} /> : undefined}
-          <Value located={located} facts={facts} onChanged={reload} />
+          <Value {...shared} facts={facts} />
         </>
       )}
     </section>
@@ -67,7 +71,7 @@ export function KeyPanel({ scene, theme, located, onEdited, onDeleted }: KeyPane
 
 const GONE = 'This key is gone.';
 
-function Value(props: ValueProps) {
+function Value(props: ValueProps & { readonly typing: Typing }) {
   const { type } = props.facts;
   if (type === DOCUMENT) return <DocumentValue {...props} />;
   const info = MODULE_TYPES.get(type)?.info;
@@ -76,8 +80,11 @@ function Value(props: ValueProps) {
   return kind === undefined ? <StringValue {...props} /> : <Elements {...props} key={type} kind={kind} />;
 }
 
-function Lifetime({ located, facts, onChanged, onDeleted }: ValueProps & { readonly onDeleted: () => void }) {
-  const [typed, type] = useState<string>();
+type LifetimeProps = ValueProps & Pick<KeyPanelProps, 'typing' | 'onDeleted'>;
+
+function Lifetime({ located, facts, typing, isReadOnly, onChanged, onDeleted }: LifetimeProps) {
+  const typed = typing.typed.seconds;
+  const type = (seconds: string | undefined): void => typing.type({ seconds });
   const { start, error } = useAction(facts);
   const save = async (): Promise<void> => {
     if (typed === undefined) return;
@@ -89,17 +96,17 @@ function Lifetime({ located, facts, onChanged, onDeleted }: ValueProps & { reado
     <Form class="tools" onSubmit={() => start(save)}>
       <Seconds
         value={typed ?? (facts.ttlMs < 0 ? '' : `${Math.ceil(facts.ttlMs / 1_000)}`)}
-        onChange={type}
+        onChange={isReadOnly ? undefined : type}
       />
       {typed === undefined ? undefined : <button class="main">Set</button>}
       <span class="gap" />
-      <Delete what="key" onDelete={() => start(() => deleteKey(located).then(onDeleted))} />
+      {!isReadOnly && <Delete what="key" onDelete={() => start(() => deleteKey(located).then(onDeleted))} />}
       <ErrorMessage text={error} />
     </Form>
   );
 }
 
-function Size({ located: { database, key }, facts }: Omit<ValueProps, 'onChanged'>) {
+function Size({ located: { database, key }, facts }: Pick<ValueProps, 'located' | 'facts'>) {
   const units = unitsOf(facts.type);
   // The memory usage is not shown if the user may not query it.
   const { value: bytes } = useAsked(() => runOne(['MEMORY', 'USAGE', key], { database }), [facts]);

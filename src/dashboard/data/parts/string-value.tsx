@@ -2,59 +2,83 @@
 import { useMemo, useState } from 'preact/hooks';
 
 import { isCut, scalarOf, startOf, type Text, argOf } from '../../replies.ts';
-import { useAction, useAsked } from '../../io/requests.ts';
+import { useAction, useAsked, useRefresh } from '../../io/requests.ts';
 import { runOne } from '../../io/commands.ts';
 import { Form, ErrorMessage } from '../../parts/widgets.tsx';
 import { amount } from '../../state-text.ts';
-import { unchanged } from '../edit.ts';
+import { markOf, unchanged } from '../edit.ts';
 import { apply } from '../io/elements.ts';
 import type { Located } from '../io/keyspace.ts';
+import { secondsIn } from '../typed-numbers.ts';
 import { type Draft, draftOf, valuesOf } from '../value-draft.ts';
-import { Field, type ValueProps } from './fields.tsx';
+import { Field, StoredNow, type ValueProps } from './fields.tsx';
+import type { Typing } from './typed.tsx';
 
-/**
- * The user's draft, and the stored value that it is based on. The draft is shown as long as the server has that value.
- */
-interface Typed {
-  readonly over: Text;
-  readonly draft: Draft;
+/** One reading of the value, which is undefined if the key is gone. */
+interface Reading {
+  readonly stored: Text | undefined;
 }
 
-export function StringValue({ located, facts, onChanged }: ValueProps) {
-  const { database, key } = located;
-  const asked = useAsked(async () => scalarOf(await runOne(['GET', key], { database })), [facts]);
-  const stored = asked.value;
+/** The stored value. `note` replaces it by a value that was just written, until the next reading arrives. */
+function useStored({ located: { database, key }, facts }: ValueProps) {
+  const [loads, load] = useRefresh();
+  const read = async (): Promise<Reading> => ({ stored: scalarOf(await runOne(['GET', key], { database })) });
+  const { value: reading, error } = useAsked(read, [facts, loads]);
+  const [saved, setSaved] = useState<Reading & { readonly after: Reading | undefined }>();
+  const latest = saved !== undefined && saved.after === reading ? saved : reading;
+  const isSaved = saved !== undefined && saved.stored === latest?.stored;
+  return { latest, isSaved, error, load, note: (stored: string) => setSaved({ stored, after: reading }) };
+}
+
+/** A time to live that the user has typed is saved with the value. */
+function expiryOf(seconds: string | undefined): readonly string[] {
+  if (seconds === undefined) return ['KEEPTTL'];
+  return seconds === '' ? [] : ['EX', secondsIn(seconds)];
+}
+
+export function StringValue(props: ValueProps & { readonly typing: Typing }) {
+  const { located, facts, typing, isReadOnly, onChanged } = props;
+  const { value: typed, seconds } = typing.typed;
+  const { latest, isSaved, error: unread, load, note } = useStored(props);
+  const stored = latest?.stored;
   const untouched = useMemo(() => draftOf(stored ?? ''), [stored]);
-  const [typed, type] = useState<Typed>();
-  const [saved, setSaved] = useState<string>();
   const { start, isRunning, error } = useAction(facts);
-  if (stored === undefined) return <ErrorMessage text={asked.error} />;
-  const draft = typed?.over === stored ? typed.draft : untouched;
+  if (stored === undefined && typed === undefined) return <ErrorMessage text={unread} />;
+  const { over, draft } = typed ?? { over: stored, draft: untouched };
+  const isOvertaken = latest !== undefined && markOf(over) !== markOf(stored);
+  const onChange = (changed: Draft): void =>
+    typing.type({ value: changed.text === untouched.text ? undefined : { over, draft: changed } });
   const save = async (): Promise<void> => {
     const [value = ''] = valuesOf([draft]);
     await apply(located, {
-      checks: [unchanged(['GET', key], stored)],
-      writes: [['SET', key, value, 'KEEPTTL']],
+      checks: [unchanged(['GET', located.key], isOvertaken ? stored : over)],
+      writes: [['SET', located.key, value, ...expiryOf(seconds)]],
+    }).catch((refusal: unknown) => {
+      load();
+      throw refusal;
     });
-    setSaved(value);
+    note(value);
+    typing.type({ value: undefined, seconds: undefined });
     onChanged();
   };
-  const isChanged = draft.text !== untouched.text;
   return (
     <Form class="value" onSubmit={() => start(save)}>
       <Field
         name="Value"
         draft={draft}
-        stored={stored}
-        onChange={isCut(stored) ? undefined : (changed) => type({ over: stored, draft: changed })}
+        stored={over}
+        onChange={isReadOnly || isCut(over) ? undefined : onChange}
       />
+      {isOvertaken && (stored === undefined ? <p>This key is gone.</p> : <StoredNow value={stored} />)}
       <div class="tools">
-        {startOf(stored).startsWith('HYLL') && <Estimate located={located} stored={stored} />}
-        <ErrorMessage text={error} />
-        {saved === stored && !isChanged ? <output>Saved.</output> : undefined}
+        {stored !== undefined && startOf(stored).startsWith('HYLL') && (
+          <Estimate located={located} stored={stored} />
+        )}
+        <ErrorMessage text={error ?? unread} />
+        {isSaved && typed === undefined && seconds === undefined ? <output>Saved.</output> : undefined}
         <span class="gap" />
-        <button class="main" disabled={!isChanged || isRunning}>
-          Save
+        <button class="main" hidden={isReadOnly} disabled={typed === undefined || isRunning}>
+          {isOvertaken ? 'Save anyway' : 'Save'}
         </button>
       </div>
     </Form>

@@ -11,7 +11,7 @@ import { Cell, OpenCell } from './elements.tsx';
 import { Fields, type ValueProps } from './fields.tsx';
 import { FIRST_PAGE, Pager, Search, type Shown } from './paging.tsx';
 
-export function VectorMembers({ located, facts }: Omit<ValueProps, 'onChanged'>) {
+export function VectorMembers({ located, facts }: Pick<ValueProps, 'located' | 'facts'>) {
   const [place, go] = useState(FIRST_PAGE);
   const [opened, open] = useState<readonly Text[]>();
   const opening = useAction(facts);

@@ -3,6 +3,7 @@ import type { Command } from '../../../common/message/console.ts';
 import type { Text } from '../../replies.ts';
 import { type Check, type Edit, unchanged } from '../edit.ts';
 import { type Editing, ENDS, HEAD } from '../kind.ts';
+import { indented, textIn } from './text.ts';
 import { placeIn, type Value } from './value.ts';
 
 const MEMBERS = ['member', 'members'] as const;
@@ -18,7 +19,7 @@ export const unitsIn = ({ type }: Value): Editing['units'] => (type === 'array' 
 export function changing(value: Value, match: Text): Editing {
   const { path, step } = value;
   const ifUnchanged = (key: string, write: Command): Edit =>
-    editOf(value, [unchanged(['JSON.GET', key, path], match)], write);
+    editOf(value, [{ ...unchanged(['JSON.GET', key, path], match), valueIn }], write);
   const units = typeof step === 'number' ? ELEMENTS : MEMBERS;
   return {
     units: step === undefined ? DOCUMENTS : units,
@@ -27,6 +28,8 @@ export function changing(value: Value, match: Text): Editing {
     remove: (key) => ifUnchanged(key, ['JSON.DEL', key, path]),
   };
 }
+
+const valueIn = (match: Text): Text | undefined => (match === '[]' ? undefined : indented(textIn(match)));
 
 /** The edit that adds a member or an element. */
 export const addingTo = (parent: Value): Editing =>

@@ -11,6 +11,7 @@ import { ErrorMessage } from '../../parts/widgets.tsx';
 import { amount } from '../../state-text.ts';
 import { hintsFor } from '../hints.ts';
 import { type Hit, resultsIn, schemaIn } from '../replies.ts';
+import { syntaxHintsFor } from '../syntax-hints.ts';
 
 const VALUE_BYTES_MAX = 4_096;
 
@@ -34,15 +35,21 @@ export function QueryResults({
   return (
     <>
       <div class="soft key">{error ?? schema?.map(({ name, type }) => `@${name} ${type}`).join(' · ')}</div>
-      {hints.map((hint) => (
-        <p key={hint} role="note">
-          <b>{hint}</b>
-        </p>
-      ))}
+      <Hints hints={hints} />
       {query && <Hits key={query.number} query={query} />}
     </>
   );
 }
+
+const Hints = ({ hints }: { readonly hints: readonly string[] }) => (
+  <>
+    {hints.map((hint) => (
+      <p key={hint} role="note">
+        <b>{hint}</b>
+      </p>
+    ))}
+  </>
+);
 
 async function search(
   { index, text, dialect }: Query,
@@ -61,7 +68,13 @@ async function search(
 function Hits({ query }: { readonly query: Query }) {
   const [place, go] = useState(FIRST_PAGE);
   const { value: page, error } = useAsked(() => search(query, place), [place]);
-  if (error !== undefined) return <ErrorMessage text={error} />;
+  if (error !== undefined)
+    return (
+      <>
+        <ErrorMessage text={error} />
+        {error.includes('Syntax error') && <Hints hints={syntaxHintsFor(query.text)} />}
+      </>
+    );
   if (page === undefined) return <div class="soft">Searching…</div>;
   return (
     <>

@@ -19,7 +19,8 @@ interface BranchProps {
   /** The value to show. Each reload creates a new object, which makes the expanded children reload, too. */
   readonly value: Value;
   readonly onOpen: (value: Value) => void;
-  readonly onAdd: (parent: Value) => void;
+  /** Undefined if the user may change nothing. */
+  readonly onAdd: ((parent: Value) => void) | undefined;
 }
 
 export function Branch(props: BranchProps) {
@@ -39,7 +40,7 @@ export function Branch(props: BranchProps) {
           </button>
         )}
         <Summary value={value} hasText={count === undefined || !isExpanded} />
-        {count === undefined ? undefined : (
+        {count === undefined || onAdd === undefined ? undefined : (
           <button class="soft" aria-label={`Add to ${path}`} onClick={() => onAdd(value)}>
             Add
           </button>

@@ -17,7 +17,7 @@ interface Opened {
   readonly chosen?: Chosen;
 }
 
-export function Tree({ located, facts, onChanged }: ValueProps) {
+export function Tree({ located, facts, isReadOnly, onChanged }: ValueProps) {
   const { value: root, error } = useAsked(() => readRoot(located), [facts]);
   const [opened, open] = useState<Opened>();
   const opening = useAction(facts);
@@ -33,7 +33,7 @@ export function Tree({ located, facts, onChanged }: ValueProps) {
       <ErrorMessage text={error ?? opening.error} />
       {root && (
         <ul aria-label="Document">
-          <Branch located={located} value={root} onOpen={onOpen} onAdd={onAdd} />
+          <Branch located={located} value={root} onOpen={onOpen} onAdd={isReadOnly ? undefined : onAdd} />
         </ul>
       )}
       {opened && (
@@ -41,6 +41,7 @@ export function Tree({ located, facts, onChanged }: ValueProps) {
           located={located}
           kind={opened.editing}
           chosen={opened.chosen}
+          isReadOnly={isReadOnly}
           onChanged={onChanged}
           onClose={() => open(undefined)}
         />
