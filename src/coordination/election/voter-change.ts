@@ -75,19 +75,23 @@ export class VoterChange {
    * lost slave and its replacement do not count, since they outlast a failover. Nor does a change that cannot be made.
    */
   areVotesMoving(writer: MetadataLogWriter, now: Instant): boolean {
-    const [list, before] = writer.lists;
     const request = this.#request;
-    if (list === undefined || request === undefined) return false;
-    const known = new Set(request.candidates.map(({ voter }) => voter));
+    if (request === undefined) return false;
+    const isLost = (voter: StoreId): boolean => request.candidates.every((one) => one.voter !== voter);
+    const isChanging = this.#isChanging(writer, request, now);
+    this.#isReplacing = writer.lists.flat().some(isLost) || (this.#isReplacing && isChanging);
+    return isChanging && !this.#isReplacing;
+  }
+
+  /** Whether a change is due and can be made, or is under way, or has left a voter without the metadata log. */
+  #isChanging(writer: MetadataLogWriter, request: VoterRequest, now: Instant): boolean {
+    const [list = [], before] = writer.lists;
     const isHere = (voter: StoreId): boolean => list.includes(voter) && isPresent(voter, request);
     for (const voter of this.#newcomers)
       if (!isHere(voter) || writer.hasConfirmed(voter, 0)) this.#newcomers.delete(voter);
-    if (writer.lists.flat().some((voter) => !known.has(voter))) this.#isReplacing = true;
-    const { next } = before === undefined ? this.#plan(list, request, now) : { next: list };
-    const isPossible = next !== undefined && areMajority([list, next], isHere);
-    const isMoving = isPossible || this.#finishing === writer || this.#newcomers.size > 0;
-    if (!isMoving && list.every((voter) => known.has(voter))) this.#isReplacing = false;
-    return isMoving && !this.#isReplacing;
+    if (this.#finishing === writer || this.#newcomers.size > 0) return true;
+    const next = before === undefined ? this.#plan(list, request, now).next : list;
+    return next !== undefined && areMajority([list, next], isHere);
   }
 
   /** The next list of voters, if it differs, and whether an unreachable voter is waited for. */

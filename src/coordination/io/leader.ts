@@ -9,7 +9,7 @@
  */
 import { resolve } from 'node:path';
 
-import { type Address, plainHost, isLoopback } from '../../common/address.ts';
+import { type Address, plainHost } from '../../common/address.ts';
 import type { EpochHistory } from '../../common/metadata-log/forced-quorum.ts';
 import { now, wallNow } from '../../common/io/clock.ts';
 import type { VoterReply } from '../../common/metadata-log/voter.ts';
@@ -39,11 +39,12 @@ import { heartbeatKeys, type KeyOf } from './heartbeat-keys.ts';
 import { changesOfStart, type InitialMetadata } from './metadata-log-store.ts';
 import { type LastContact, lastContactOf } from './last-contact.ts';
 import type { LeaderOptions } from './leader-options.ts';
-import { Roster } from './roster.ts';
+import { rosterOf } from './own-roster.ts';
+import type { Roster } from './roster.ts';
 import type { KnownLeader } from './standby.ts';
 import type { RewriteStep } from '../../common/maxmemory.ts';
 import { MetadataLoader } from './metadata-loader.ts';
-import { addressOf, ownPlaceOf } from './own-address.ts';
+import { ownPlaceOf } from './own-address.ts';
 import { QuorumWarning } from './quorum-warning.ts';
 import type { Declarer } from '../settings/io/users-files.ts';
 import type { Users } from '../../redis/acl/users.ts';
@@ -75,8 +76,6 @@ export class Leader {
   #runner: CoordinatorRunner | undefined;
   #timer: NodeJS.Timeout | undefined;
   #tickedAt = NEVER;
-  /** What the coordinator was last told of the votes. */
-  #areVotesMoving = false;
   readonly #warning: QuorumWarning;
   readonly #lastContact: LastContact;
 
@@ -86,7 +85,7 @@ export class Leader {
     this.#warning = new QuorumWarning(log);
     this.#lastContact = lastContactOf(config, directory.voter, log);
     const { own, voter } = directory;
-    const { ownHosts, place, address } = ownPlaceOf(config);
+    const { place, address } = ownPlaceOf(config);
     const isGatewayOnly = config.gatewayOnly === 'yes';
     this.#loader = new MetadataLoader(options, options.beside ?? address);
     this.#metadata = this.#loader.next();
@@ -148,23 +147,7 @@ export class Leader {
       },
       events: this.#leaderEvents(),
     });
-    this.roster = this.#newRoster(ownHosts);
-  }
-
-  #newRoster(ownHosts: ReadonlySet<string>): Roster {
-    const { config, directory, beside, links, ports, usage } = this.#options;
-    return new Roster({
-      own: directory.own.store,
-      beside,
-      zone: config.zone,
-      isGatewayOnly: config.gatewayOnly === 'yes',
-      leadership: this.#leadership,
-      links,
-      address: () => addressOf({ ...config, ...ports() }, this.#peers.serverPosition.place),
-      isOwnHost: (host) => ownHosts.has(host) || isLoopback(host),
-      listed: () => this.#peers.listed,
-      usage,
-    });
+    this.roster = rosterOf(options, this.#leadership, this.#peers);
   }
 
   /** The handlers for state that the leader sends while this server is a standby. */
@@ -386,10 +369,7 @@ export class Leader {
   /** Tells the coordinator when votes begin or cease to move, since the cluster is not `healthy` meanwhile. */
   #noteVotes(): void {
     const areMoving = this.#leadership.areVotesMoving(now());
-    if (!this.isLeading || areMoving === this.#areVotesMoving) return;
-    this.#areVotesMoving = areMoving;
-    this.#runner?.feed({ kind: 'votes', areMoving });
-    if (areMoving) this.#tickSoon();
+    if (this.#runner?.noteVotes(areMoving) === true && areMoving) this.#tickSoon();
   }
 
   #noteAbsent(): void {
@@ -505,7 +485,6 @@ export class Leader {
     this.#keyOf = heartbeatKeys(heartbeatSecret);
     const server = this.#leadership.name;
     const silent = this.#leadership.callers.silentSlaveOf(this.#peers.followedStore);
-    this.#areVotesMoving = false;
     runner.begin({ ...this.#metadata, silent, ...(server && { server }) }, isOther);
     const { view, lost, users } = runner.state;
     this.#leadership.follow(view);

@@ -6,7 +6,7 @@ import { LazyData } from '../data/parts/lazy-data.tsx';
 import { type Present, usePresent } from '../io/diagnosis.ts';
 import type { LiveUpdates } from '../io/live.ts';
 import { useUpdates } from '../io/updates.ts';
-import { usePlaying } from '../io/playback.ts';
+import { type Playing, usePlaying } from '../io/playback.ts';
 import { useTabState } from '../io/tab-state.ts';
 import { useTheme } from '../io/theme.ts';
 import { bytesOf } from '../keys.ts';
@@ -26,6 +26,9 @@ import type { Sharding } from '../../common/slot.ts';
 const hasOneList = ({ lastStatus }: ToolsProps['present']): boolean =>
   lastStatus !== undefined && isOneRedis(lastStatus);
 
+/** Edits stay offered while the server is out of reach, so that an open editor keeps its buttons. */
+const UNKNOWN_VISITOR = { orders: [], mayEdit: true };
+
 export function App({ live }: { readonly live: LiveUpdates }) {
   useUpdates(live);
   const playing = usePlaying(live);
@@ -34,9 +37,9 @@ export function App({ live }: { readonly live: LiveUpdates }) {
   const [theme, onScheme] = useTheme();
   const [key, look] = useState('');
   const { sceneHistory, trouble } = live;
-  const scene =
-    (playing.isLive ? sceneHistory.latest : sceneHistory.sceneAt(playing.at)) ?? sceneHistory.latest;
+  const scene = sceneOf(live, playing);
   const visitor = useVisitor(trouble === undefined);
+  const { orders, mayEdit } = visitor ?? UNKNOWN_VISITOR;
   const found = useFound(key, scene?.settings);
   if (scene === undefined)
     return (
@@ -61,7 +64,7 @@ export function App({ live }: { readonly live: LiveUpdates }) {
           playing={playing}
           found={found}
           present={present}
-          orders={visitor?.orders ?? []}
+          orders={orders}
         />
       ) : undefined}
       {page === 'statistics' ? <Statistics live={live} isOneList={hasOneList(present)} /> : undefined}
@@ -70,11 +73,14 @@ export function App({ live }: { readonly live: LiveUpdates }) {
         scene={sceneHistory.latest ?? scene}
         theme={theme}
         present={present}
-        isReadOnly={visitor?.mayEdit === false}
+        isReadOnly={!mayEdit}
       />
     </>
   );
 }
+
+const sceneOf = ({ sceneHistory }: LiveUpdates, { isLive, at }: Playing) =>
+  (isLive ? sceneHistory.latest : sceneHistory.sceneAt(at)) ?? sceneHistory.latest;
 
 interface ToolsProps extends Pick<RingProps, 'scene' | 'theme'> {
   readonly page: Page;

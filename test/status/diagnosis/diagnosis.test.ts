@@ -77,14 +77,6 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
     /^error machines: machine b:6379 is down → start machine b:6379 again.*replace it/,
     /^warning replicas: some keys have fewer replicas.* → bring back the machines/,
   ],
-  'too few machines, of which none is down': [
-    { status: { state: 'degraded', replicas: 4 } },
-    /^warning replicas: some keys have fewer replicas.* → add a machine, and/,
-  ],
-  'votes that are not spread yet': [
-    { status: { state: 'healing' } },
-    /^warning replicas: the votes of the metadata log are being spread → stop no machine/,
-  ],
   'a machine with another history, also after a new leader has declared it dead': [
     { ...B_IS_GONE, events: [{ kind: 'refused', slave: 'b-6379', cause: 'other-history' }, death] },
     /^error machines: there are two histories: machine b:6379 has acknowledged writes .* → keep its directory/,

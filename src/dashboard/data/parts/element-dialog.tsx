@@ -2,7 +2,7 @@
 import { useState } from 'preact/hooks';
 
 import { messageOf } from '../../../common/util/thrown.ts';
-import { isCut } from '../../replies.ts';
+import { isCut, type Text } from '../../replies.ts';
 import { useAction } from '../../io/requests.ts';
 import { Dialog, ErrorMessage } from '../../parts/widgets.tsx';
 import { CHANGED, type Edit, overruled } from '../edit.ts';
@@ -43,7 +43,8 @@ function useEdits(located: Located) {
   return { newer, write };
 }
 
-export function ElementDialog({ located, kind, chosen, isReadOnly, onChanged, onClose }: ElementDialogProps) {
+export function ElementDialog(props: ElementDialogProps) {
+  const { located, kind, chosen, onChanged, onClose } = props;
   const { key } = located;
   const { columns, units, places } = kind;
   const stored = chosen?.row.cells;
@@ -64,7 +65,7 @@ export function ElementDialog({ located, kind, chosen, isReadOnly, onChanged, on
   const saving = (): Edit | undefined =>
     chosen ? kind.change?.(key, chosen, valuesOf(drafts)) : kind.add?.(key, valuesOf(drafts), place);
   const isUntouched = chosen !== undefined && drafts.every(({ text }, at) => text === untouched[at]?.text);
-  const isFixed = stored !== undefined && (isReadOnly || kind.change === undefined || stored.some(isCut));
+  const isFixed = stored !== undefined && !mayChange(props, stored);
   return (
     <Dialog
       class="wide"
@@ -77,11 +78,11 @@ export function ElementDialog({ located, kind, chosen, isReadOnly, onChanged, on
       {newer && <StoredNow value={newer.value} />}
       <ErrorMessage text={error} />
       <footer>
-        {chosen === undefined
-          ? places && <Places places={places} onChoose={setPlace} />
-          : !isReadOnly && (
-              <Delete what={units[0]} onDelete={() => carryOut(() => kind.remove?.(key, chosen))} />
-            )}
+        <OtherChoices
+          {...props}
+          onPlace={setPlace}
+          onDelete={(one) => carryOut(() => kind.remove?.(key, one))}
+        />
         <span class="gap" />
         <button type="button" onClick={onClose}>
           Cancel
@@ -92,6 +93,20 @@ export function ElementDialog({ located, kind, chosen, isReadOnly, onChanged, on
       </footer>
     </Dialog>
   );
+}
+
+const mayChange = ({ kind, isReadOnly }: ElementDialogProps, stored: readonly Text[]): boolean =>
+  !isReadOnly && kind.change !== undefined && !stored.some(isCut);
+
+interface OtherChoicesProps extends ElementDialogProps {
+  readonly onPlace: (place: string) => void;
+  readonly onDelete: (chosen: Chosen) => void;
+}
+
+/** Where to put a new element, or the button that deletes an existing one. */
+function OtherChoices({ kind: { places, units }, chosen, isReadOnly, onPlace, onDelete }: OtherChoicesProps) {
+  if (chosen === undefined) return places && <Places places={places} onChoose={onPlace} />;
+  return isReadOnly ? undefined : <Delete what={units[0]} onDelete={() => onDelete(chosen)} />;
 }
 
 const titleOf = (unit: string, chosen: Chosen | undefined, isFixed: boolean): string =>

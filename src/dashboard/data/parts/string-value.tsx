@@ -36,33 +36,48 @@ function expiryOf(seconds: string | undefined): readonly string[] {
   return seconds === '' ? [] : ['EX', secondsIn(seconds)];
 }
 
-export function StringValue(props: ValueProps & { readonly typing: Typing }) {
-  const { located, facts, typing, isReadOnly, onChanged } = props;
-  const { value: typed, seconds } = typing.typed;
-  const { latest, isSaved, error: unread, load, note } = useStored(props);
-  const stored = latest?.stored;
+type StringProps = ValueProps & { readonly typing: Typing };
+
+export function StringValue(props: StringProps) {
+  const reading = useStored(props);
+  const isAbsent = reading.latest?.stored === undefined && props.typing.typed.value === undefined;
+  return isAbsent ? <ErrorMessage text={reading.error} /> : <Editor {...props} reading={reading} />;
+}
+
+type EditorProps = StringProps & { readonly reading: ReturnType<typeof useStored> };
+
+/** Saves a draft in place of the value `seen`. After a refusal the value is read again, so that the page shows it. */
+async function save(
+  { located, typing, reading, onChanged }: EditorProps,
+  draft: Draft,
+  seen: Text | undefined,
+): Promise<void> {
+  const [value = ''] = valuesOf([draft]);
+  await apply(located, {
+    checks: [unchanged(['GET', located.key], seen)],
+    writes: [['SET', located.key, value, ...expiryOf(typing.typed.seconds)]],
+  }).catch((refusal: unknown) => {
+    reading.load();
+    throw refusal;
+  });
+  reading.note(value);
+  typing.type({ value: undefined, seconds: undefined });
+  onChanged();
+}
+
+function Editor(props: EditorProps) {
+  const { facts, typing, isReadOnly, reading } = props;
+  const { value: typed } = typing.typed;
+  // While no reading is at hand, the value that the user has begun to edit stands for it.
+  const { stored } = reading.latest ?? { stored: typed?.over };
   const untouched = useMemo(() => draftOf(stored ?? ''), [stored]);
   const { start, isRunning, error } = useAction(facts);
-  if (stored === undefined && typed === undefined) return <ErrorMessage text={unread} />;
   const { over, draft } = typed ?? { over: stored, draft: untouched };
-  const isOvertaken = latest !== undefined && markOf(over) !== markOf(stored);
+  const isOvertaken = markOf(over) !== markOf(stored);
   const onChange = (changed: Draft): void =>
     typing.type({ value: changed.text === untouched.text ? undefined : { over, draft: changed } });
-  const save = async (): Promise<void> => {
-    const [value = ''] = valuesOf([draft]);
-    await apply(located, {
-      checks: [unchanged(['GET', located.key], isOvertaken ? stored : over)],
-      writes: [['SET', located.key, value, ...expiryOf(seconds)]],
-    }).catch((refusal: unknown) => {
-      load();
-      throw refusal;
-    });
-    note(value);
-    typing.type({ value: undefined, seconds: undefined });
-    onChanged();
-  };
   return (
-    <Form class="value" onSubmit={() => start(save)}>
+    <Form class="value" onSubmit={() => start(() => save(props, draft, stored))}>
       <Field
         name="Value"
         draft={draft}
@@ -71,17 +86,30 @@ export function StringValue(props: ValueProps & { readonly typing: Typing }) {
       />
       {isOvertaken && (stored === undefined ? <p>This key is gone.</p> : <StoredNow value={stored} />)}
       <div class="tools">
-        {stored !== undefined && startOf(stored).startsWith('HYLL') && (
-          <Estimate located={located} stored={stored} />
-        )}
-        <ErrorMessage text={error ?? unread} />
-        {isSaved && typed === undefined && seconds === undefined ? <output>Saved.</output> : undefined}
+        <Remarks {...props} refusal={error} />
         <span class="gap" />
         <button class="main" hidden={isReadOnly} disabled={typed === undefined || isRunning}>
           {isOvertaken ? 'Save anyway' : 'Save'}
         </button>
       </div>
     </Form>
+  );
+}
+
+function Remarks({
+  located,
+  typing,
+  reading,
+  refusal,
+}: EditorProps & { readonly refusal: string | undefined }) {
+  const { value, seconds } = typing.typed;
+  const stored = reading.latest?.stored ?? '';
+  return (
+    <>
+      {startOf(stored).startsWith('HYLL') && <Estimate located={located} stored={stored} />}
+      <ErrorMessage text={refusal ?? reading.error} />
+      {reading.isSaved && value === undefined && seconds === undefined && <output>Saved.</output>}
+    </>
   );
 }
 

@@ -98,12 +98,8 @@ export class Sentinel {
   answer([, arg = EMPTY, given, ...options]: readonly Buffer[], client: AclClient): Reply {
     const subcommand = arg.toString('latin1').toLowerCase();
     const name = given?.toString('latin1');
-    const dialled = dialledAddressOf(client);
-    if (subcommand === 'help') return sentinelHelp;
-    if (subcommand === 'myid') return bulk(nodeIdOfGateway(dialled.host, dialled.port));
-    // This Sentinel keeps nothing that could be outdated or unsaved, so the result of these two holds already.
-    if (subcommand === 'flushconfig') return OK;
-    if (subcommand === 'reset') return this.#countMatching(name ?? '');
+    const own = this.#answerAboutItself(subcommand, name, client);
+    if (own !== undefined) return own;
     const topology = this.topologyFor(client);
     // redis-py asks the next Sentinel after an empty list, but not after an error.
     if (name === undefined) return topology ? this.names.map((one) => describeMaster(one, topology)) : [];
@@ -112,6 +108,16 @@ export class Sentinel {
     if (subcommand === 'set') return setReplyTo(options);
     if (topology === undefined) return subcommand === 'ckquorum' ? noQuorum : unknown;
     return answerAbout(name, subcommand, topology);
+  }
+
+  /** Undefined if the subcommand asks about the cluster. */
+  #answerAboutItself(subcommand: string, pattern: string | undefined, client: AclClient): Reply | undefined {
+    const dialled = dialledAddressOf(client);
+    if (subcommand === 'help') return sentinelHelp;
+    if (subcommand === 'myid') return bulk(nodeIdOfGateway(dialled.host, dialled.port));
+    // This Sentinel keeps nothing that could be outdated or unsaved, so the result of these two holds already.
+    if (subcommand === 'flushconfig') return OK;
+    return subcommand === 'reset' ? this.#countMatching(pattern ?? '') : undefined;
   }
 
   /** How many masters have a name that matches. A pattern without wildcards is a name, and any name is accepted. */
