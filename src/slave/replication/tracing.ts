@@ -44,15 +44,18 @@ export function mark({ since, marks }: Trace, what: string, now: Instant): void 
   if (marks.every((one) => one.what !== what)) marks.push({ what, ms: rounded(now - since) });
 }
 
-/** Starts tracing a write that was just logged, if its client asked for that or a sample is due. */
+/**
+ * Starts tracing a write, if its client asked for that or a sample is due. A write that has logged nothing has no commit
+ * of its own, which could end the trace.
+ */
 export function follow(
   traced: Traced[],
   { trace, at }: { readonly trace?: Trace | undefined; readonly at: Instant },
-  seq: number,
+  { seq, isLogged }: { readonly seq: number; readonly isLogged: boolean },
   { now, samples }: Measured,
 ): void {
   const isSample = trace === undefined;
-  if (isSample && now < samples.next) return;
+  if (!isLogged || (isSample && now < samples.next)) return;
   if (isSample) samples.next = after(now, SAMPLE_EVERY_MS);
   const one = { trace: trace ?? { since: at, marks: [] }, seq, isSample };
   mark(one.trace, 'in its log', now);

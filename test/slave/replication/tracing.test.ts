@@ -25,6 +25,8 @@ describe('the sampled time of writes', () => {
     });
 });
 
+const logged = (seq: number) => ({ seq, isLogged: true });
+
 describe('a traced write', () => {
   let samples: Samples;
   let traced: Traced[];
@@ -36,7 +38,7 @@ describe('a traced write', () => {
 
   it('tells when its entry was held and committed, since it came', () => {
     const trace: Trace = { since: instant(10), marks: [] };
-    follow(traced, { trace, at: instant(10) }, 5, { now: instant(11), samples });
+    follow(traced, { trace, at: instant(10) }, logged(5), { now: instant(11), samples });
     noteHeld(traced, 'b has it', 4, instant(12));
     noteHeld(traced, 'b has it', 7, instant(13));
     noteHeld(traced, 'b has it', 8, instant(14));
@@ -50,8 +52,8 @@ describe('a traced write', () => {
   });
 
   it('counts as a sample if nobody asked for it, one every 50 ms', () => {
-    follow(traced, { at: instant(10) }, 5, { now: instant(11), samples });
-    follow(traced, { at: instant(60) }, 6, { now: instant(60), samples });
+    follow(traced, { at: instant(10) }, logged(5), { now: instant(11), samples });
+    follow(traced, { at: instant(60) }, logged(6), { now: instant(60), samples });
     expect(traced).to.have.length(1);
     noteHeld(traced, 'on its disk', 5, instant(13));
     noteCommitted(traced, 5, { now: instant(15), samples });
@@ -60,7 +62,7 @@ describe('a traced write', () => {
 
   it('is not followed behind many others, and takes no room', () => {
     for (let seq = 1; seq <= 40; seq += 1)
-      follow(traced, { trace: { since: instant(0), marks: [] }, at: instant(0) }, seq, {
+      follow(traced, { trace: { since: instant(0), marks: [] }, at: instant(0) }, logged(seq), {
         now: instant(1),
         samples,
       });

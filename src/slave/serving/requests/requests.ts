@@ -323,11 +323,11 @@ function evaluateNew(
   const isLogged = batch.add(pendingEntry, writeSet, request.args) || own !== undefined;
   pendingEntry.isNeeded ||= isLogged;
   const reply = blocked === undefined ? found : block(pendingEntry, blocked, { ...request, run });
-  if (isLogged) follow(replica.traced, request, batch.seqOf(pendingEntry), state.host);
   // If both gateway and client have numbered the write, a long reply is kept only in the client's dedup entry.
   if (once !== undefined) dedupTable.note(once, reply, now, isKept && own === undefined);
   if (own !== undefined) dedupTable.note(own.once, reply, now, isKept);
   const waiting = waitingOf(request, batch.seqOf(pendingEntry), reply, isLogged);
+  follow(replica.traced, request, waiting, state.host);
   answerWithMessages(state, replica, waiting, writeSet.messages);
   if (isKept) batch.count(pendingEntry, weightOf(reply));
   batch.endIfLarge(pendingEntry);
