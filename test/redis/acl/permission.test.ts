@@ -37,6 +37,14 @@ function expectAll(args: string, table: Readonly<Record<string, string>>): void 
 }
 
 describe('a user', () => {
+  it('needs the right to write for HGETEX, which can delete fields', () => {
+    expectAll('%R~r %W~w ~rw +@all', {
+      'HGETEX r PXAT 1 FIELDS 1 f': 'key r',
+      'HGETEX w FIELDS 1 f': 'key w',
+      'HGETEX rw PXAT 1 FIELDS 1 f': 'ok',
+    });
+  });
+
   it('needs all keys to swap databases', () => {
     expectAll('~a:* +@read +@write', { 'SWAPDB 0 1': 'key *' });
     expectAll('%R~* +@read +@write', { 'SWAPDB 0 1': 'key *' });

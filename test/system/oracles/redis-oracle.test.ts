@@ -115,8 +115,11 @@ function comparable(args: readonly Buffer[], theirs: string, mine: string): stri
 const settled = (arg: string, wire: string): string =>
   sortedReply(
     arg,
-    arg.startsWith('z') ? withPlainScores(wire, arg === 'zscan' ? ANY_SCORE : LONG_SCORE) : wire,
+    arg.startsWith('z') ? withPlainScores(wire, arg === 'zscan' ? ANY_SCORE : LONG_SCORE) : withoutLags(wire),
   );
+
+/** Valkey 9.1.0 counts trimmed entries in a group's lag. `stream-oracle.test.ts` compares lags with those of Redis 8. */
+const withoutLags = (wire: string): string => wire.replaceAll(/(?<=\$3\r\nlag\r\n).*/g, '_');
 
 /** Valkey keeps the sign of a zero in large sorted sets, and Piazza in none. One score in a thousand has a digit too many there. */
 const LONG_SCORE = /(,|\$\d+\r\n)(-0|-?[\d.]{16,}(?:e[-+]\d+)?)(?=\r)/g;
@@ -371,7 +374,12 @@ describeWith(valkey9(), 'the commands beside a real Valkey', function (program) 
       const withoutNotes = theirs[index]
         ?.toString('latin1')
         .replace(/\*8\r\n\$5\r\nnotes\r\n\$\d+\r\n[^\r]*\r\n/g, '*6\r\n');
-      expect(withoutNotes?.slice(0, mine?.length)).to.equal(mine);
+      // Valkey 9.1.0 does not say that HGETEX updates its key.
+      const mended =
+        arg === 'hgetex'
+          ? withoutNotes?.replace('*2\r\n+RW\r\n+access', '*3\r\n+RW\r\n+access\r\n+update')
+          : withoutNotes;
+      expect(mended?.slice(0, mine?.length)).to.equal(mine);
     }
   });
 

@@ -177,6 +177,14 @@ describe('a client whose user changes', () => {
     }
   });
 
+  it('keeps no subscription of a deleted user by logging in as another', () => {
+    const { admin, app } = scene('+@all &*');
+    admin.say('ACL SETUSER other on nopass +@all');
+    app.say('HELLO 3', 'SUBSCRIBE news', 'AUTH other x');
+    admin.say('ACL DELUSER app');
+    expect(isGone(app)).to.equal(true);
+  });
+
   it('may stay if it hears only what it still may', () => {
     const { admin, app } = scene('+@all &*');
     app.say('SUBSCRIBE news', 'PSUBSCRIBE n*');
