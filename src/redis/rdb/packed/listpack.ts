@@ -18,24 +18,31 @@ const LONG = 0xf0;
 const INTEGERS = 0xf1;
 const INTEGER_BYTES = [2, 3, 4, 8];
 
-/** The largest back lengths that fit into one, two, three and four bytes, at seven bits per byte. */
-const LENGTHS_MAX = [127, 16_383, 2_097_151, 268_435_455];
+/**
+ * The least back lengths that take two, three, four and five bytes, at seven bits per byte. All but the first would fit
+ * into a byte less, and so begin with a zero byte. Redis skips that many bytes without looking at them.
+ */
+const LENGTHS_MIN = [128, 16_383, 2_097_151, 268_435_455];
+
+function lengthBytes(length: number): number {
+  let bytes = 1;
+  while (length >= (LENGTHS_MIN[bytes - 1] ?? Infinity)) bytes += 1;
+  return bytes;
+}
 
 /**
- * The size of an item's back length field, whose first byte is `first`. If `length` is exactly the maximum for two or
- * more bytes, older servers write an extra leading zero byte. The dump's version does not say whether they did, so
- * `first` is checked.
+ * The size of a back length that is being read, whose first byte is `first`. The first releases of Redis 8.8 and 8.10,
+ * of Valkey 9.1 and of Piazza leave out the leading zero byte, and a dump's version does not say who wrote it.
  */
-function lengthBytes(length: number, first: number | undefined): number {
-  let bytes = 1;
-  while (length > (LENGTHS_MAX[bytes - 1] ?? Infinity)) bytes += 1;
-  return first === 0 && length === LENGTHS_MAX[bytes - 1] ? bytes + 1 : bytes;
+function foundLengthBytes(length: number, first: number | undefined): number {
+  const bytes = lengthBytes(length);
+  return bytes > 2 && length === LENGTHS_MIN[bytes - 2] && first !== 0 ? bytes - 1 : bytes;
 }
 
 export const listpack = packed(HEAD_BYTES, (bytes, place) => {
   const from = place.at;
   const text = withoutLength(bytes, place);
-  place.at += lengthBytes(place.at - from, bytes[place.at]);
+  place.at += foundLengthBytes(place.at - from, bytes[place.at]);
   return text;
 });
 
@@ -81,7 +88,7 @@ export function listpackOf(items: readonly ListpackItem[]): Buffer {
 
 export const EMPTY_LISTPACK_BYTES = HEAD_BYTES + 1;
 
-const withLength = (bytes: number): number => bytes + lengthBytes(bytes, undefined);
+const withLength = (bytes: number): number => bytes + lengthBytes(bytes);
 
 /** The size of a string in a listpack of Redis, which stores strings that spell integers as integers. */
 export function packedTextBytes(bytes: Buffer, from: number, to: number): number {
@@ -123,7 +130,7 @@ function putInteger(bytes: Buffer, at: number, integer: number | bigint): number
  * bytes precede.
  */
 function putItemLength(bytes: Buffer, at: number, length: number): number {
-  const size = lengthBytes(length, undefined);
+  const size = lengthBytes(length);
   for (let index = 0; index < size; index += 1)
     bytes[at + index] = ((length >> (7 * (size - 1 - index))) & 0x7f) | (index > 0 ? 0x80 : 0);
   return at + size;
