@@ -124,7 +124,7 @@ CONFIG GET notify-keyspace-events
 CONFIG GET appendonly
 CONFIG SET notify-keyspace-events nEx$tm
 CONFIG GET notify-keyspace-events
-CONFIG SET notify-keyspace-events KEAnm
+CONFIG SET notify-keyspace-events KEAm
 CONFIG GET notify-keyspace-events
 CONFIG SET notify-keyspace-events Q
 CONFIG SET notify-keyspace-events ''

@@ -57,6 +57,8 @@ const badHash = new RuleProblem(
   'The password hash must be exactly 64 characters and contain only lowercase hexadecimal characters',
 );
 
+export const noRoles = new RuleProblem('Piazza has no ACL roles: give each user the rules of its roles');
+
 const TROUBLES: Readonly<Record<Trouble, RuleProblem>> = { unknown, syntax, 'too-deep': tooDeep };
 
 type Switch<Draft> = (draft: Draft) => undefined;
@@ -79,6 +81,7 @@ const USER_SWITCHES = new Map<string, Switch<RulesDraft>>([
   ['nopass', (draft) => draft.clearPasswords(true)],
   ['resetpass', (draft) => draft.clearPasswords(false)],
   ['clearselectors', (draft) => void (draft.selectors = [])],
+  ['resetroles', () => undefined],
   // The rules about sanitizing have no effect, since every RESTORE payload is checked anyway.
   ['sanitize-payload', () => undefined],
   ['skip-sanitize-payload', () => undefined],
@@ -167,6 +170,7 @@ export function applyToUser(draft: RulesDraft, arg: string, reading: RuleOptions
   if (arg.toLowerCase() === 'reset') return draft.reset(firstRulesOf(reading));
   const flip = USER_SWITCHES.get(arg.toLowerCase());
   if (flip !== undefined) return flip(draft);
+  if (/^role=/i.test(arg)) return noRoles;
   const change = USER_CHANGES[arg.charAt(0)];
   return change === undefined
     ? applyToSelector(draft.root, arg, reading)

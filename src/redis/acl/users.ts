@@ -21,6 +21,7 @@ import {
   unmatched,
   argsInSelector,
   InvalidRule,
+  noRoles,
 } from './rules.ts';
 import type { Selector, User } from '../keyspace/rights.ts';
 import { countOf, hasTooManyRules, RULES_MAX } from './rule-count.ts';
@@ -98,6 +99,7 @@ function limited(users: Users): Users | RuleProblem {
 }
 
 function userIn([start, name, ...args]: readonly string[], reading: RuleOptions): User | RuleProblem {
+  if (start === 'role') return noRoles;
   if (start !== 'user' || name === undefined)
     return new RuleProblem('a line should start with "user" and the name of the user');
   if (hasSpace(name)) return badName;

@@ -33,6 +33,11 @@ export const percentiles: Reader = (bytes) => {
 const CLASSES: readonly string[] = ['normal', 'slave', 'pubsub'];
 const WORDS_A_CLASS = 4;
 
+const SIZE_MAX = 2n ** 64n - 1n;
+
+const atMost64Bits = (size: bigint | undefined): bigint | undefined =>
+  size !== undefined && size > SIZE_MAX ? SIZE_MAX : size;
+
 /** `class hard soft seconds`, any number of times. */
 export const outputLimits: Reader = (bytes) => {
   const words = wordsIn(bytes);
@@ -44,7 +49,7 @@ export const outputLimits: Reader = (bytes) => {
     const name = typed.toLowerCase().replace(/^replica$/, 'slave');
     if (!CLASSES.includes(name))
       return { why: 'Invalid client class specified in buffer limit configuration.' };
-    const sizes = [hard, soft].map(memoryValueOf);
+    const sizes = [hard, soft].map(memoryValueOf).map(atMost64Bits);
     if (sizes.includes(undefined) || !/^\d{1,10}$/.test(seconds))
       return { why: 'Error in hard, soft or soft_seconds setting in buffer limit configuration.' };
     limits.push([name, ...sizes, Number(seconds)].join(' '));

@@ -169,4 +169,9 @@ describe('a users file', () => {
       ].join('. '),
     );
   });
+
+  it('is refused with the reason if it has the roles of Valkey', () => {
+    for (const line of ['role reader +get ~*', 'user ann on role=reader'])
+      expect(textOf(usersIn(line, 'f', { hash })), line).to.contain('Piazza has no ACL roles');
+  });
 });

@@ -51,6 +51,11 @@ describe('the settings of a server', () => {
         'Replica 1k 0 0 pubsub 2 1 5',
         'normal 0 0 0 slave 1000 0 0 pubsub 2 1 5',
       ],
+      [
+        'client-output-buffer-limit',
+        'normal 18014398509481985kb 0 0',
+        'normal 18446744073709551615 0 0 slave 1000 0 0 pubsub 2 1 5',
+      ],
       ['client-output-buffer-limit', 'normal 1mb 0 0', 'normal 1048576 0 0 slave 1000 0 0 pubsub 2 1 5'],
     ];
     for (const [name, value, shown] of forms) {
@@ -164,6 +169,9 @@ describe('the settings of a server', () => {
     expect(set('hz', '20', 'loglevel', 'debug', 'maxmemory', '1')).to.match(/^maxmemory: /);
     expect(set('hz', '20', 'nonesuch', '1')).to.match(/'nonesuch'$/);
     expect(set('hz', '20', 'loglevel')).to.equal('ERR syntax error');
+    expect(set('busy-reply-threshold', '1', 'lua-time-limit', '2')).to.equal(
+      'lua-time-limit: duplicate parameter',
+    );
     expect(set('hz', '20', 'HZ', '30')).to.equal('hz: duplicate parameter');
     expect(get('hz', 'loglevel')).to.deep.equal({ hz: '10', loglevel: 'notice' });
     expect(set('hz', '20', 'loglevel', 'debug')).to.equal('OK');

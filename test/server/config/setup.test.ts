@@ -215,6 +215,13 @@ describe('the setup of piazza-server', () => {
       expect(setup('maxmemory-policy ALLKEYS-LFU').config.maxmemoryPolicy).to.equal('allkeys-lfu');
     });
 
+    it('takes the directives that Redis 8.12 and Valkey 9.2 have added, with their defaults', () => {
+      const lines = `backupdirname backupdir|backup-sealed-ttl 0|off-cpu-tracking yes|repl-compression no
+        repl-throttling-enabled no|cluster-bus-port-protected-mode yes|maxmemory-scripts 0|stream-stats no
+        forkless-policy require-fork|hotkeys-top-k 0|tls-groups ""|maxclients-reserved 0|bitmap-default-roaring no`;
+      expect(complaints(lines.replaceAll('|', '\n'))).to.equal('');
+    });
+
     it('passes over limits that are no stricter than its own', () => {
       expect(complaints('client-query-buffer-limit 1mb\nproto-max-bulk-len 1mb')).to.equal('');
     });
@@ -248,6 +255,12 @@ describe('the setup of piazza-server', () => {
       [`rename-command get ${'x'.repeat(9_000)}`, /rename-command: all new names together are too long/],
       ['user a on (+get', /user: rule 2: Unmatched parenthesis/],
       ['user a on db=-1', /user: rule 2: The provided database ID is out of range/],
+      ['role reader +get ~*', /role: not supported: Piazza has no ACL roles/],
+      ['user a on role=reader', /user: rule 2: Piazza has no ACL roles/],
+      ['tls-groups X25519MLKEM768', /tls-groups: not supported/],
+      ['tls-alt-cert-file /b.crt', /tls-alt-cert-file: not supported/],
+      ['maxclients-reserved 5', /maxclients-reserved: not supported/],
+      ['bitmap-default-roaring yes', /bitmap-default-roaring: not supported/],
       ['prot 1', /unknown directive; did you mean port\?/],
       ['port abc', /port: must be a whole number/],
       ['port 1 # ours', /a comment needs a line of its own/],

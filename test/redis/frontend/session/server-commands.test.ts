@@ -26,6 +26,13 @@ describe('the small commands about a server', () => {
     for (const [line, reply] of Object.entries(table)) expect(wireOf(line), line).to.equal(reply);
   });
 
+  it('show the flag for new keys beside A, which does not include it', () => {
+    const session = fakeSession();
+    const deps = depsOf(session);
+    wireOf('CONFIG SET notify-keyspace-events KEAn', session, deps);
+    expect(wireOf('CONFIG GET notify-keyspace-events', session, deps)).to.match(/ AnKE$/);
+  });
+
   it('show the slow log as a log of commands', () => {
     const session = fakeSession();
     const deps = depsOf(session);
