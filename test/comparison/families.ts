@@ -205,11 +205,12 @@ const inputsOf = (s: Scene): Command => [
   ...(s.scoring !== ALL_ZERO && s.dice.oneIn(4) ? [s.stranger] : []),
 ];
 
-function weighedInputsOf(s: Scene): Command {
+/** In an intersection, Valkey 9.1.0 does not take 0 times infinity for 0. So only a union has the weight 0. */
+function weighedInputsOf(s: Scene, isUnion: boolean): Command {
   const keys = inputsOf(s);
   return [
     ...counted(keys),
-    ...s.dice.maybe('WEIGHTS', ...keys.map(() => s.dice.pick(['1', '2', '-1', '0']))),
+    ...s.dice.maybe('WEIGHTS', ...keys.map(() => s.dice.pick(['1', '2', '-1', isUnion ? '0' : '3']))),
     ...s.dice.maybe('AGGREGATE', s.dice.pick(['SUM', 'MIN', 'MAX'])),
   ];
 }
@@ -259,8 +260,14 @@ const zset: Family = {
     (s) => [s.dice.pick(['ZREM', 'ZMSCORE']), s.key(), ...s.run()],
     (s) => [`ZPOP${end(s)}`, s.key(), s.many()],
     (s) => ['ZRANGESTORE', s.key(), s.key(), ...(s.dice.oneIn(2) ? s.range() : rangeBy(s, []))],
-    (s) => [s.dice.pick(['ZUNION', 'ZINTER']), ...weighedInputsOf(s), ...withScores(s)],
-    (s) => [s.dice.pick(['ZUNIONSTORE', 'ZINTERSTORE']), s.key(), ...weighedInputsOf(s)],
+    (s) => {
+      const name = s.dice.pick(['ZUNION', 'ZINTER']);
+      return [name, ...weighedInputsOf(s, name === 'ZUNION'), ...withScores(s)];
+    },
+    (s) => {
+      const name = s.dice.pick(['ZUNIONSTORE', 'ZINTERSTORE']);
+      return [name, s.key(), ...weighedInputsOf(s, name === 'ZUNIONSTORE')];
+    },
     (s) => ['ZDIFF', ...counted(inputsOf(s)), ...withScores(s)],
     (s) => ['ZDIFFSTORE', s.key(), ...counted(inputsOf(s))],
     (s) => ['ZINTERCARD', ...counted(inputsOf(s)), ...s.dice.maybe('LIMIT', s.many())],

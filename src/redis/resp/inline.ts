@@ -34,9 +34,8 @@ const ESCAPES: ReadonlyMap<number, number> = new Map([
 
 /** Splits a line (without its line feed) into arguments. A blank line gives none. */
 export function splitInline(line: Buffer): Split {
-  // In Redis, which is written in C, a line ends at its first zero byte.
-  const zero = line.indexOf(0);
-  const splitter = new InlineSplitter(zero === -1 ? line : line.subarray(0, zero));
+  if (line.includes(0)) return { kind: 'broken', why: 'NUL byte in inline request' };
+  const splitter = new InlineSplitter(line);
   const args: Buffer[] = [];
   for (;;) {
     const arg = splitter.next();

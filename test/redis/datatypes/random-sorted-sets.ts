@@ -20,10 +20,10 @@ const members = [...args('a b c d e f g aa B 10'), ...bytes('', '\xff\0', 'm'.re
 /** Valkey, unlike Redis 7 and Piazza, refuses hexadecimal scores, and a blank before an end of a range. */
 const scores = args('0 1 2 3 -1 1.5 0.1 0.2 1e3 inf -inf -0 .5 +2 9007199254740993 1e21 1e-7 1.7e308');
 const badScores = [...args('x nan 1e400 1e-400 0x 1_0 1e'), ...bytes('', ' 1', '1 ')];
-const scoreEnds = [
-  ...args('-inf +inf 0 1 2 (0 (1 (2 (inf -1 (-1 1e999 (0.1 0 inf -inf 3'),
-  ...bytes('', '('),
-];
+/** Valkey 9.1, unlike 9.2 and Piazza, reads an end without a number as 0. */
+const scoreEnds = args('-inf +inf 0 1 2 (0 (1 (2 (inf -1 (-1 1e999 (0.1 0 inf -inf 3');
+/** In an intersection, Valkey 9.1.0 does not take 0 times infinity for 0. */
+const plainWeights = scores.filter((text) => !/^-?(0|inf)$/.test(`${text}`));
 const badScoreEnds = [...args('x nan (x [1 ((1 -'), ...bytes('1 ')];
 const nameEnds = args('- + [a (a [c (c [e (e [f - + - + [ (');
 const badNameEnds = [...args('a -- +x 1'), ...bytes('')];
@@ -62,14 +62,15 @@ export function sortedSetMakers(
     const named = [key(), ...some(() => [chance(20) ? evenKey : key()], 2)];
     return [arg(chance(97) ? `${named.length}` : pick(['0', '-1', 'x', '5'])), ...named];
   };
-  const aggregated = (count: number): Args => [
-    ...(chance(40) ? [arg('WEIGHTS'), ...Array.from({ length: count }, score)] : []),
+  const aggregated = (count: number, weight: () => Buffer): Args => [
+    ...(chance(40) ? [arg('WEIGHTS'), ...Array.from({ length: count }, weight)] : []),
     ...(chance(40) ? [arg('AGGREGATE'), pick(args('SUM min Max MAX foo'))] : []),
   ];
-  const weighed = (): Args => {
+  const weighed = (weight = score): Args => {
     const named = keys();
-    return [...named, ...aggregated(named.length - 1), ...oddOption()];
+    return [...named, ...aggregated(named.length - 1, weight), ...oddOption()];
   };
+  const intersected = (): Args => weighed(() => mostly(plainWeights, badScores));
   const popped = (): Args => [key(), ...some(() => [mostly(args('0 1 2 100'), args('-1 x'))], 1)];
   const added = (): Args => [
     key(),
@@ -112,8 +113,8 @@ export function sortedSetMakers(
     zscan: () => [key(), ...args('0'), ...(chance(50) ? args('MATCH [a-e]* NOSCORES') : args('COUNT 1000'))],
     zunion: () => [...weighed(), ...withScores()],
     zunionstore: () => [key(), ...weighed()],
-    zinter: () => [...weighed(), ...withScores()],
-    zinterstore: () => [key(), ...weighed()],
+    zinter: () => [...intersected(), ...withScores()],
+    zinterstore: () => [key(), ...intersected()],
     zintercard: () => [
       ...keys(),
       ...(chance(50) ? [arg('LIMIT'), mostly(args('0 1 2 100'), args('-1 x'))] : []),

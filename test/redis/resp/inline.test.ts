@@ -29,7 +29,7 @@ const rows: readonly { readonly line: string; readonly args: readonly string[] |
   { line: '\\n', args: ['\\n'] },
   { line: 'a\vb', args: ['a\vb'] },
   { line: '\va', args: ['a'] },
-  { line: 'a\0b c', args: ['a'] },
+  { line: 'a\0b c', args: 'NUL byte in inline request' },
   { line: '"a', args: UNBALANCED },
   { line: "'a", args: UNBALANCED },
   { line: '"a\\', args: UNBALANCED },

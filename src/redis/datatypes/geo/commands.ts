@@ -9,7 +9,7 @@ import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { setOf, store } from '../zset/replies.ts';
 import { type Scored, SortedSet } from '../zset/sorted-set.ts';
-import { geohashText, type Point, pointOf, scoreOf } from './geohash.ts';
+import { geohashText, type Point, pointOf, positionOf, scoreOf } from './geohash.ts';
 import { type Query, radiusQueryOf, searchQueryOf } from './query.ts';
 import { type Match, matchesIn } from './search.ts';
 import { distanceOf } from './shapes.ts';
@@ -45,7 +45,7 @@ function placesIn(parser: ArgumentParser): readonly Scored[] | Failure {
   return parser.finish(places);
 }
 
-/** What `use` makes of each member's position, which is undefined for a missing member. */
+/** What `use` makes of each member's position, which is undefined if it has none. */
 function pointsOf<Made>(
   members: readonly Buffer[],
   set: SortedSet,
@@ -53,8 +53,7 @@ function pointsOf<Made>(
 ): readonly Made[] {
   return members.map((member) => {
     noteWork();
-    const score = set.scoreOf(member);
-    return use(score === undefined ? undefined : pointOf(score));
+    return use(positionOf(set.scoreOf(member)));
   });
 }
 

@@ -102,6 +102,10 @@ export function pointOf(score: number): Point {
   };
 }
 
+/** A member's position. It has none if it is missing, or if ZADD has given it a score outside of 64 unsigned bits. */
+export const positionOf = (score: number | undefined): Point | undefined =>
+  score !== undefined && score >= 0 && score < WORD * WORD ? pointOf(score) : undefined;
+
 const BASE_32 = '0123456789bcdefghjkmnpqrstuvwxyz';
 
 /** The standard geohash string, for latitudes of ±90°. As in Redis, it has ten base-32 digits followed by a `0`. */

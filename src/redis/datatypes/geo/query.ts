@@ -4,7 +4,7 @@ import { echoing, notAnInteger } from '../../resp/errors.ts';
 import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
 import { argument } from '../../keyspace/data.ts';
 import type { SortedSet } from '../zset/sorted-set.ts';
-import { type Point, pointOf } from './geohash.ts';
+import { type Point, positionOf } from './geohash.ts';
 import { box, circle, polygon, type Shape } from './shapes.ts';
 import { nextDouble, nextPoint, nextUnit } from './notation.ts';
 
@@ -131,8 +131,8 @@ function checkArea(parser: ArgumentParser, { centre, extent }: Area, name: strin
 
 function nextMember(parser: ArgumentParser, set: SortedSet): Point {
   const member = parser.bytes();
-  const score = set.scoreOf(member);
-  if (score !== undefined) return pointOf(score);
+  const position = positionOf(set.scoreOf(member));
+  if (position !== undefined) return position;
   const [name] = member.toString('latin1').split('\0', 1);
   if (set.size > 0) parser.fail(echoing(`ERR member ${name} does not exist`));
   return ANYWHERE;

@@ -1,6 +1,6 @@
 /** Distances on a spherical earth, and the search areas: circle, box and polygon. All lengths are in metres. */
 import { noteWork } from '../../../common/memory/drawing.ts';
-import type { Bounds, Point } from './geohash.ts';
+import { type Bounds, isOnMap, type Point } from './geohash.ts';
 
 /** The value that Redis uses. */
 const EARTH_RADIUS = 6_372_797.560856;
@@ -57,9 +57,13 @@ export const box = (centre: Point, width: number, height: number): Shape => ({
 
 /** A polygon whose edges are straight lines on a map of longitudes and latitudes. */
 export function polygon(vertices: readonly Point[]): Shape {
-  const centre = centroidOf(vertices);
   const [west, east] = extremesOf(vertices.map(({ longitude }) => longitude));
   const [south, north] = extremesOf(vertices.map(({ latitude }) => latitude));
+  // The centroid of vertices around a pole lies beyond the map, where no cell is.
+  const centroid = centroidOf(vertices);
+  const centre = isOnMap(centroid)
+    ? centroid
+    : { longitude: (west + east) / 2, latitude: (south + north) / 2 };
   const corners = [west, east].flatMap((longitude) =>
     [south, north].map((latitude) => ({ longitude, latitude })),
   );

@@ -72,7 +72,7 @@ export function staleCopyOf(value: Buffer, length = value.length): Buffer {
 
 /**
  * Merges the HyperLogLog `value` into `registers`, keeping the higher rank of each register. Returns `registers`.
- * @throws CommandError if `value` is sparse and its runs do not add up to the number of registers.
+ * @throws CommandError if `value` is sparse and its runs are cut off, or do not add up to the number of registers.
  */
 export function mergeInto(registers: Uint8Array, value: Buffer): Uint8Array {
   if (!isDense(value)) return mergeSparse(registers, value);
@@ -108,7 +108,7 @@ function mergeSparse(registers: Uint8Array, value: Buffer): Uint8Array {
       at += 1;
     } else index += byte + 1;
   }
-  if (index !== REGISTERS) throw CORRUPTED;
+  if (index !== REGISTERS || at > value.length) throw CORRUPTED;
   return registers;
 }
 

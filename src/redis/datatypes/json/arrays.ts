@@ -2,7 +2,6 @@
 import { stepsFor } from './costs.ts';
 import type { Reply } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import { integerOf } from '../../resp/parse/integer.ts';
 import { isKeyword } from '../../resp/parse/keyword.ts';
 import { argument } from '../../keyspace/data.ts';
 import type { Write, WriteSet } from '../../keyspace/write-set.ts';
@@ -121,7 +120,7 @@ export const arrPop: Write = (args, writeSet) => {
   const hasFormat = args.length > 3 && isKeyword(argument(args, 2), 'format');
   const expansion = hasFormat ? expansionIn(argument(args, 3), 'STRINGS') : undefined;
   const argv = hasFormat ? args.toSpliced(2, 2) : args;
-  const index = Number(integerOf(argument(argv, 3)) ?? -1);
+  const index = argv.length > 3 ? indexIn(argument(argv, 3)) : -1;
   const target = existing(targetOf(argv, writeSet));
   if (expansion !== undefined && target.path.isLegacy) throw LEGACY_FORMAT;
   const budget = new ResultBudget();

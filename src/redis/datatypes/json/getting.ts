@@ -87,16 +87,14 @@ class ReplyBuilder {
   }
 
   /**
-   * The reply text of `JSON.GET`. Several paths give an object with a member for each; as in RedisJSON, invalid paths
-   * are left out of it.
+   * The reply text of `JSON.GET`. Several paths give an object with a member for each.
    */
   textOfAll(document: Document, args: readonly Buffer[]): Buffer {
     if (args.length < 2) return this.#demandedAt(document, orRefuse(pathIn(args[0])));
     const areLegacy = args.every(isLegacy);
     const members = new Map<string, Buffer>();
     for (const arg of args) {
-      const path = parsePath(arg);
-      if (path instanceof Failure) continue;
+      const path = orRefuse(parsePath(arg));
       const name = arg.toString();
       members.set(name, member(quoted(name), this.#demandedAt(document, path, areLegacy)));
     }

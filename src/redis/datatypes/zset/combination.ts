@@ -71,7 +71,7 @@ export const intersection: Combine = (sources, aggregate) => {
     for (const { scoreAt, weight } of lookups) {
       const score = scoreAt(page, place);
       if (score === undefined) return true;
-      total = aggregate(total, weight * score);
+      total = aggregate(total, numberOf(weight * score));
     }
     return found.add(memberAt(set, page, place), total);
   });

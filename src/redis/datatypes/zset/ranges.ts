@@ -75,7 +75,8 @@ type End = (set: SortedSet) => number;
 
 function scoreEnd(end: Buffer, isFirst: boolean): End | undefined {
   const isOpen = end[0] === OPEN;
-  const bound = endOf(isOpen ? end.subarray(1) : end);
+  const digits = isOpen ? end.subarray(1) : end;
+  const bound = digits.length === 0 ? undefined : endOf(digits);
   if (bound === undefined) return undefined;
   return (set) => set.countBelow(bound, isOpen === isFirst);
 }

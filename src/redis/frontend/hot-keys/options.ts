@@ -26,9 +26,15 @@ const FIRST_METRIC_AT = 4;
 const error = (text: string): Failure => new Failure(`ERR ${text}`);
 
 const NUMBERS = [
-  { word: 'count', field: 'count', max: COUNT_MAX, text: `COUNT must be between 1 and ${COUNT_MAX}` },
-  { word: 'duration', field: 'seconds', max: 1_000_000, text: 'DURATION must be between 1 and 1000000' },
-  { word: 'sample', field: 'sampleRatio', max: 2 ** 31 - 1, text: 'SAMPLE ratio must be positive' },
+  { word: 'count', field: 'count', min: 1, max: COUNT_MAX, text: `COUNT must be between 1 and ${COUNT_MAX}` },
+  {
+    word: 'duration',
+    field: 'seconds',
+    min: 0,
+    max: 1_000_000,
+    text: 'DURATION must be between 0 and 1000000',
+  },
+  { word: 'sample', field: 'sampleRatio', min: 1, max: 2 ** 31 - 1, text: 'SAMPLE ratio must be positive' },
 ] as const;
 
 function numberIn(arg: Buffer | undefined, min: number, max: number): number | undefined {
@@ -85,8 +91,9 @@ function optionAt(
   if (isKeyword(name, 'slots')) return slotsRefusal ?? slotsAt(args, at + 1);
   const option = NUMBERS.find(({ word }) => isKeyword(name, word));
   if (option === undefined) return error('syntax error');
-  const value = numberIn(args[at + 1], 1, option.max);
-  return value === undefined ? error(option.text) : { [option.field]: value };
+  const value = numberIn(args[at + 1], option.min, option.max);
+  // `DURATION 0` is the same as no duration.
+  return value === undefined ? error(option.text) : { [option.field]: value || undefined };
 }
 
 function slotsAt(args: readonly Buffer[], at: number): Pick<HotKeysOptions, 'slots'> | Failure {

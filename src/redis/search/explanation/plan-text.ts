@@ -102,10 +102,9 @@ class PlanWriter {
 
   #tags({ field, patterns }: Tags, position: Position, end: string): void {
     const cased = (text: string): string => (field.flags.has('CASESENSITIVE') ? text : lowerCaseOf(text));
-    const children = patterns.map(({ kind, text, words }): Query => {
+    const children = patterns.map(({ kind, text }): Query => {
       draw(0, text.length);
-      if (words === undefined) return { kind, text: cased(text) };
-      return { kind: 'intersection', children: words.map((word) => ({ kind, text: cased(word) })) };
+      return { kind, text: cased(text) };
     });
     this.#group([`TAG:@${field.name} {`, end], children, { ...position, isVerbatim: true });
   }

@@ -28,8 +28,6 @@ export interface NodeOptions {
 export interface Pattern {
   readonly kind: 'term' | 'prefix' | 'suffix' | 'infix' | 'wildcard';
   readonly text: string;
-  /** Set for a tag that is written as several words. Only FT.EXPLAIN shows them apart. */
-  readonly words?: readonly string[];
 }
 
 export interface NumericRange {

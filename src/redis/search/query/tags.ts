@@ -21,7 +21,5 @@ function readTag(reader: QueryReader): Pattern {
   const terms = reader.isAt('stopword') ? [reader.next()] : readTermList(reader);
   // Two apostrophes, as in `O'Brien | D'Arcy`, must not silently join two tags.
   if (terms.length > 1 && terms.some((term) => reader.isSingleQuoted(term))) throw reader.syntaxError();
-  const words = terms.map((term) => unescaped(reader.textOf(term)));
-  const text = words.join(' ');
-  return words.length > 1 ? { kind: 'term', text, words } : { kind: 'term', text };
+  return { kind: 'term', text: terms.map((term) => unescaped(reader.textOf(term))).join(' ') };
 }

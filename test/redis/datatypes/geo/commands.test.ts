@@ -63,4 +63,22 @@ describe('the GEO commands', () => {
       sicily(),
     );
   });
+
+  it('search in a polygon whose centroid is a pole', () => {
+    expectTalk(`
+      GEOADD p 0 45 a 10 -20 b 0 -60 c                         → 3
+      GEOSEARCH p BYPOLYGON 4 -90 -30 90 -30 90 85 -90 85 ASC  → ["a" "b"]
+      GEOSEARCH p BYPOLYGON 4 -90 -1 90 -1 90 -85 -90 -85 ASC  → ["c" "b"]
+    `);
+  });
+
+  it('give no position to a member whose score cannot be a geohash', () => {
+    expectTalk(`
+      ZADD p -5 low 1e30 high                    → 2
+      GEOPOS p low high                          → [nil nil]
+      GEOHASH p low high                         → [nil nil]
+      GEODIST p low high                         → nil
+      GEOSEARCH p FROMMEMBER low BYRADIUS 1 km   → ERR member low does not exist
+    `);
+  });
 });

@@ -66,4 +66,14 @@ describe('a sparse HyperLogLog', () => {
       Object.assign(new Model(), { encodingLimits }),
     );
   });
+
+  it('is corrupt if its last run of zeros is cut off', () => {
+    expectTalk(String.raw`
+      PFADD h                                → 1
+      SETRANGE h 15 \x80\x3f\x3f\x3f\x3e\x7f → 21
+      PFADD h a                              → INVALIDOBJ Corrupted HLL object detected
+      PFCOUNT h                              → INVALIDOBJ Corrupted HLL object detected
+      PFMERGE h h                            → INVALIDOBJ Corrupted HLL object detected
+    `);
+  });
 });

@@ -27,6 +27,13 @@ const ask = (model: Model, ...args: readonly string[]): Reply =>
 const nested = (depth: number): string => '['.repeat(depth) + ']'.repeat(depth);
 
 describe('JSON commands', () => {
+  it('refuse an index that is no integer, and a malformed path among several', () => {
+    const model = new Model();
+    model.answer(argsOf('JSON.SET k $ [1,2]'));
+    for (const line of ['JSON.ARRPOP k $ first', 'JSON.ARRPOP k . 0.5', 'JSON.GET k $[0] $['])
+      expect(model.answer(argsOf(line)), line).to.be.instanceOf(Failure);
+  });
+
   it('set and get with both kinds of paths', () => {
     expectJsonTalk(`
       JSON.SET k $.a 1 → ERR new objects must be created at the root

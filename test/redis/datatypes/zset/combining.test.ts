@@ -69,4 +69,15 @@ describe('the commands that combine sorted sets', () => {
       withSets(),
     );
   });
+
+  it('count an infinite score with the weight 0 as 0, whichever set has it', () => {
+    expectTalk(`
+      ZADD a 1 m                                         → 1
+      ZADD b inf m                                       → 1
+      ZINTER 2 a b WEIGHTS 1 0 WITHSCORES                → [["m" 1]]
+      ZINTER 2 b a WEIGHTS 0 1 WITHSCORES                → [["m" 1]]
+      ZINTER 2 a b WEIGHTS 1 0 AGGREGATE MIN WITHSCORES  → [["m" 0]]
+      ZINTER 2 a b WEIGHTS -1 0 AGGREGATE MAX WITHSCORES → [["m" 0]]
+    `);
+  });
 });

@@ -119,4 +119,13 @@ describe('a part of a sorted set on many pages', () => {
       }),
     );
   });
+
+  it('refuse an end of a range of scores that has no number', () => {
+    expectTalk(
+      `ZRANGEBYSCORE z ( +inf     → ERR min or max is not a float
+       ZCOUNT z -inf ''           → ERR min or max is not a float
+       ZREMRANGEBYSCORE z '' +inf → ERR min or max is not a float`,
+      withSet(),
+    );
+  });
 });

@@ -64,6 +64,12 @@ describe('HOTKEYS', () => {
     );
   });
 
+  it('does not end with a duration of 0', () => {
+    ask('START METRICS 1 CPU DURATION 0');
+    clock.advance(2_000);
+    expect(ask('GET')).to.include('tracking-active :1');
+  });
+
   it('is not ended by the duration of an earlier tracking', () => {
     for (const line of ['START METRICS 1 CPU DURATION 2', 'STOP', 'START METRICS 1 CPU']) ask(line);
     clock.advance(2_000);

@@ -29,7 +29,7 @@ const PLANS = [
     'OPTIONAL{;;  EXACT {;;    red;;    tea;;  } => { $slop: 1; $inorder: false; };;}',
   ],
   ['%tea% | *ea | ismissing(@g)', 'UNION {;;  FUZZY{tea};;  SUFFIX{*ea};;  ISMISSING{g};;}'],
-  ['@g:{Dark blue|"a b"}', 'TAG:@g {;;  INTERSECT {;;    dark;;    blue;;  };;  a b;;}'],
+  ['@g:{Dark blue|"a b"}', 'TAG:@g {;;  dark blue;;  a b;;}'],
   ['@n:[(0.5 inf]', 'NUMERIC {0.500000 < @n <= inf}'],
   ['@l:[1 2 3 KM]', 'GEO l:{1.000000,2.000000 --> 3.000000 km}'],
   [
