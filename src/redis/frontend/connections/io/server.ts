@@ -15,7 +15,7 @@ import type { ClientLimits, Dismissals } from '../../../resp/client-limits.ts';
 import { requestLimits } from '../../../resp/request.ts';
 import { Clients, type ClientsOptions, type RespLimits } from './clients.ts';
 import type { RespConnection } from './connection.ts';
-import type { Traffic } from './shared.ts';
+import type { Arrival, Traffic } from './shared.ts';
 
 export type { RespLimits } from './clients.ts';
 export type { Ticket } from '../../../resp/reply-queue.ts';
@@ -124,7 +124,11 @@ export interface RespServer {
   close(): Promise<void>;
 }
 
-type PortKind = 'main' | 'reads' | 'node';
+type PortKind = Omit<Arrival, 'id'>;
+
+const MAIN: PortKind = { isForReads: false };
+const READS: PortKind = { isForReads: true };
+const NODE: PortKind = { isForReads: false, isForNode: true };
 
 export interface RespServerOptions extends ClientsOptions {
   readonly host: string;
@@ -151,27 +155,21 @@ export async function serveResp(options: RespServerOptions): Promise<RespServer>
   };
   const acceptor = (tls: Encryption | undefined, kind: PortKind) => (socket: PlainSocket) => {
     const one = tls === undefined ? socket : new TlsOrPlain(socket, tls);
-    const entrance = {
-      isForReads: kind === 'reads',
-      isForNode: kind === 'node',
-      isEncrypted: tls?.isRequired === true,
-    };
+    const entrance = { isEncrypted: tls?.isRequired === true, ...kind };
     if ((socket.file ?? 0) >= files - LAST_FILES) clients.turnAway(one, entrance, 'EMFILE');
     else clients.accept(one, entrance);
   };
-  const open = (address: Address, kind: PortKind, tls = encryption): Promise<SocketListener> =>
-    sockets.listen({ ...address, ...tuning }, acceptor(tls, kind));
-  const first = await open({ host, port }, 'main');
-  if (clients.max === clientsMaxOf(files) && clients.max < CLIENTS_MAX) log?.warn(fewerClients(files));
-  const listeners = [first];
-  const hosts = [host];
-  const openBeside = async (wanted: number, kind: PortKind): Promise<number> => {
-    const listener = await open({ host, port: wanted }, kind);
+  const listeners: SocketListener[] = [];
+  const open = async (address: Address, kind: PortKind, tls = encryption): Promise<number> => {
+    const listener = await sockets.listen({ ...address, ...tuning }, acceptor(tls, kind));
     listeners.push(listener);
     return listener.port;
   };
+  const firstPort = await open({ host, port }, MAIN);
+  if (clients.max === clientsMaxOf(files) && clients.max < CLIENTS_MAX) log?.warn(fewerClients(files));
+  const hosts = [host];
   return {
-    port: first.port,
+    port: firstPort,
     sockets: sockets.kind,
     connections: clients.connections,
     get connectionsMax() {
@@ -187,17 +185,15 @@ export async function serveResp(options: RespServerOptions): Promise<RespServer>
     get rejected() {
       return clients.rejected;
     },
-    listenForReads: (wanted) => openBeside(wanted, 'reads'),
-    listenAsNode: (wanted) => openBeside(wanted, 'node'),
+    listenForReads: (wanted) => open({ host, port: wanted }, READS),
+    listenAsNode: (wanted) => open({ host, port: wanted }, NODE),
     listenAt: async (address, isTlsRequired = false) => {
       const tls = isTlsRequired ? encryption && required(encryption) : encryption;
-      listeners.push(await open(address, 'main', tls));
+      await open(address, MAIN, tls);
       hosts.push(address.host);
     },
     listenAtPath: async (place) => {
-      listeners.push(
-        await openUnixListener(sockets, { ...place, ...tuning }, acceptor(noEncryption, 'main')),
-      );
+      listeners.push(await openUnixListener(sockets, { ...place, ...tuning }, acceptor(noEncryption, MAIN)));
     },
     limitClients: (max) => clients.limit(max, files),
     limitBulks: (bytesMax) => clients.limitBulks(bytesMax),
