@@ -17,7 +17,6 @@ import { scaledToAmpleMemory, scaledToMemory } from '../../../src/common/memory/
 import { PATTERN_BYTES_MAX, WILD_PLACES_MAX } from '../../../src/redis/commands/pattern-limits.ts';
 import { REPEATED_MAX } from '../../../src/redis/datatypes/random-choice.ts';
 import { NAME_BYTES_MAX } from '../../../src/redis/datatypes/stream/layout.ts';
-import { READ_MAX } from '../../../src/redis/datatypes/stream/reading.ts';
 import { limitsForMemory, respLimits } from '../../../src/redis/frontend/connections/io/server.ts';
 import { BYTES_MAX as SCRIPT_BYTES_MAX } from '../../../src/redis/frontend/scripting/script-memory.ts';
 import {
@@ -40,9 +39,6 @@ import { count, ERROR, LIMIT, type Limits, seconds, size } from './table.ts';
 const requestLimitsHere = (): typeof respLimits.request => ({ ...respLimits, ...limitsForMemory() }).request;
 
 const argumentsOf = (command: string): string => size(COSTLY_BYTES_MAX.get(command) ?? NaN);
-
-const entries = ({ elements, bytes }: typeof READ_MAX): string =>
-  `${count(elements)} entries, about ${size(bytes)}`;
 
 export const valueLimits: Limits = () => [
   ['A key', size(KEY_BYTES_MAX), LIMIT],
@@ -92,7 +88,6 @@ export const replyLimits: Limits = () => [
     `${LIMIT}; use a scan or a range`,
   ],
   ['Random elements with a negative count', count(REPEATED_MAX), LIMIT],
-  ['One stream in `XREADGROUP` with `>`', entries(READ_MAX), 'the reply is shorter; read again'],
 ];
 
 export const scriptLimits: Limits = () => [

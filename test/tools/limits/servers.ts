@@ -4,7 +4,6 @@ import { serverSettings } from '../../../src/common/config/server-settings.ts';
 import { scaledToMemory, shareOfMemory } from '../../../src/common/memory/limits.ts';
 import { RULES_MAX } from '../../../src/redis/acl/rule-count.ts';
 import { limitsForMemory, respLimits } from '../../../src/redis/frontend/connections/io/server.ts';
-import { SUBSCRIPTIONS_MAX } from '../../../src/redis/frontend/pubsub/subscribers.ts';
 import { BYTES_MAX as TRACKED_BYTES_MAX } from '../../../src/redis/frontend/tracking/tracked-keys.ts';
 import { TRACKED_MAX } from '../../../src/redis/settings/tuning.ts';
 import { storageLimits } from '../../../src/storage/limits.ts';
@@ -20,7 +19,7 @@ export const connectionLimits: Limits = () => {
       'new ones are refused; `maxclients` changes the limit at `piazza-server`, and a low `ulimit -n` lowers it',
     ],
     [
-      'The unfinished commands and open transactions of all clients',
+      'The unfinished commands, open transactions and subscriptions of all clients',
       size(limits.processGatheredBytesMax),
       'the client with the most is disconnected',
     ],
@@ -34,7 +33,6 @@ export const connectionLimits: Limits = () => {
       size(limits.pushedBytesMax),
       'it is disconnected; `client-output-buffer-limit` changes the limit',
     ],
-    ['The subscriptions of a connection', count(SUBSCRIPTIONS_MAX), LIMIT],
     [
       "A machine's table for client-side caching",
       `${count(TRACKED_MAX)} keys, ${size(scaledToMemory(TRACKED_BYTES_MAX))}`,

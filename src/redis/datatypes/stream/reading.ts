@@ -5,9 +5,9 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import { read, type Row, write } from '../row.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
-import { bytesOfItem, listed, partFrom } from '../../keyspace/reply-part.ts';
+import { listed, partFrom } from '../../keyspace/reply-part.ts';
 import { ResultBudget } from '../../keyspace/result-budget.ts';
-import { checkName, countReply, noKeyOrGroup, rowReply } from './replies.ts';
+import { checkName, countReply, noKeyOrGroup } from './replies.ts';
 import { groupBlocking, readerBlocking } from './blocking.ts';
 import type { Group } from './group.ts';
 import { type Id, ID_MAX, ID_MIN, idAfter, idBefore, idText, isSign, parseId } from './id.ts';
@@ -18,11 +18,8 @@ import { type ReadOptions, readOptionsOf } from './read-options.ts';
 import { firstOf } from '../sorted-rows.ts';
 import { Stream } from './stream.ts';
 
-/**
- * The limit on what one XREADGROUP with `>` delivers from a stream; one entry is always allowed. The limit is low because
- * each delivery is stored, and so is the reply. A consumer repeats that command anyway, and then gets the rest.
- */
-export const READ_MAX = { elements: 131_072, bytes: 16 << 20 };
+/** How much of a stream is loaded at a time. */
+const PART = { elements: 16_384, bytes: 4 << 20 };
 
 /** What an entry's reply has besides its fields and values: two lists and the id. */
 const ENTRY_ELEMENTS = 3;
@@ -44,7 +41,7 @@ const replyOf = (found: readonly StreamEntries[]): Reply =>
   found.length === 0 ? NO_LIST : new Pairs(found, 'nested');
 
 /** An entry's reply. Each of its fields and values is an object, and so counts as an element. */
-function countedReply(id: Id, encoded: Buffer, budget: ResultBudget): Reply {
+function countedReply(id: Id, encoded: Buffer, budget: ResultBudget): readonly Reply[] {
   const fields = decodeFields(encoded);
   budget.add(encoded.length, ENTRY_ELEMENTS + fields.length);
   return [idText(id), fields];
@@ -57,7 +54,7 @@ const rangeBehind = (stream: Stream, id: Id, count: number): ReturnType<typeof f
 function* rowsIn(stream: Stream, range: ReturnType<typeof firstOf>): Generator<StreamRow> {
   let next = 0;
   while (range.from + next < range.to) {
-    const part = partFrom(next, READ_MAX);
+    const part = partFrom(next, PART);
     yield* listed(stream.rows.items, part, range);
     ({ next } = part);
   }
@@ -119,22 +116,21 @@ function deliverNew(
   count: number,
 ): readonly Reply[] {
   const { position } = group;
-  const rows = listed(stream.rows.items, partFrom(0, READ_MAX), rangeBehind(stream, position.lastId, count));
-  for (const row of rows) budget.add(bytesOfItem(row), 1);
+  const rows = Array.from(rowsIn(stream, rangeBehind(stream, position.lastId, count)), ([row, fields]) => {
+    const id = idIn(row);
+    return { id, reply: countedReply(id, fields, budget) };
+  });
   if (rows.length === 0) return [];
-  const ids = rows.map(([row]) => idIn(row));
+  const ids = rows.map(({ id }) => id);
   group.setPosition(advanced(stream.summary, position, ids));
   const delivery = { consumer: options.consumer, deliveredAt: now, count: 1n };
   if (!options.isNoAck) for (const id of ids) group.deliver(id, delivery);
-  return rows.map(
-    options.claimMs === undefined ? rowReply : ([row, fields]) => claimReply(idIn(row), fields, 0, 0n),
-  );
+  return rows.map(({ reply }) => (options.claimMs === undefined ? reply : claimReply(reply, 0, 0n)));
 }
 
 /** An entry in a reply with CLAIM, which also includes the entry's idle time and its previous delivery count. */
-const claimReply = (id: Id, fields: Buffer, idleMs: number, count: bigint): Reply => [
-  idText(id),
-  decodeFields(fields),
+const claimReply = (entry: readonly Reply[], idleMs: number, count: bigint): Reply => [
+  ...entry,
   idleMs,
   countReply(count),
 ];
@@ -143,20 +139,17 @@ const claimReply = (id: Id, fields: Buffer, idleMs: number, count: bigint): Repl
 function claimIdle({ stream, group }: Source, { options, now, aheadMs, budget }: Reader): readonly Reply[] {
   const { consumer, claimMs } = options;
   if (claimMs === undefined) return [];
-  const most = Math.min(options.count, READ_MAX.elements);
-  const bytesMax = budget.bytes + READ_MAX.bytes;
   const entries: Reply[] = [];
   for (const pending of group.deliveredBy(claimMs === 0 ? Infinity : now - claimMs)) {
     const { id, count, turn } = pending;
     // In Redis, an entry that XNACK gave back counts as delivered in 1970.
     const idleMs = now - (turn === undefined ? pending.deliveredAt : aheadMs);
     if (turn !== undefined && idleMs < claimMs) continue;
-    if (entries.length >= most || budget.bytes >= bytesMax) break;
+    if (entries.length >= options.count) break;
     const fields = stream.get(id);
     if (fields === undefined) continue;
-    budget.add(fields.length, 1);
     group.deliver(id, { consumer, deliveredAt: now, count: countedOnce(count) });
-    entries.push(claimReply(id, fields, Math.max(0, idleMs), count));
+    entries.push(claimReply(countedReply(id, fields, budget), Math.max(0, idleMs), count));
   }
   return entries;
 }
@@ -223,6 +216,5 @@ export const readingCommands: readonly Row[] = [
     event: [],
     takes: true,
     shaped: true,
-    remark: 'with `>`, a reply ends at a [limit](limits.md#replies) for each stream',
   }),
 ];

@@ -17,7 +17,14 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import { INHERITED, isLoss, isReport, type KeyChange } from '../../../common/key-change.ts';
 import type { Mark } from '../../../common/mark.ts';
 import { noteProgress } from '../../../common/progress.ts';
-import { Failure, isList, OK, Push, type Reply } from '../../../common/reply.ts';
+import {
+  hasRoom,
+  MEASURED_BYTES,
+  memoryFailure,
+  memoryOfArguments,
+  refusalToKeep,
+} from '../../../common/memory/drawing.ts';
+import { type Failure, isList, OK, Push, type Reply } from '../../../common/reply.ts';
 import { encodeReply } from '../../resp/writer.ts';
 import { Channels, isAboutKeys } from './channels.ts';
 import { echoing } from '../../resp/errors.ts';
@@ -65,8 +72,8 @@ const SAID_BY_LISTENERS: ReadonlySet<string> = new Set([
   'reset',
 ]);
 
-/** The largest number of subscriptions of one connection. */
-export const SUBSCRIPTIONS_MAX = 65_536;
+/** Making and confirming subscriptions takes this many times the memory of the command's arguments. */
+const JOINING_TIMES = 6;
 
 /** Until `notify-keyspace-events` is set, all events are sent, but to fewer subscribers (`Channels.deliver`). */
 const UNSET_EVENTS = 'AKE';
@@ -324,6 +331,13 @@ export class Subscribers implements SubscriberSet {
     return client.subscriptions === 0 ? 0 : this.#channels.weightOf(client);
   }
 
+  /** The error if the memory has no room for these subscriptions. */
+  refusalToJoin(client: Spectator, names: readonly Buffer[]): Failure | undefined {
+    const { bytes } = memoryOfArguments(names);
+    if (bytes >= MEASURED_BYTES && !hasRoom(0, JOINING_TIMES * bytes)) return memoryFailure();
+    return refusalToKeep(this.weightOf(client) + bytes);
+  }
+
   /** Ends the subscriptions, tracking and monitoring of a connection that has closed or was reset. */
   forget(client: Spectator): void {
     this.tracking.trackingClients.forget(client);
@@ -332,7 +346,8 @@ export class Subscribers implements SubscriberSet {
   }
 
   #join(client: Spectator, kind: Listening, [arg = EMPTY, ...names]: readonly Buffer[]): void {
-    if (client.subscriptions + names.length > SUBSCRIPTIONS_MAX) return client.reply(tooMany);
+    const shortage = this.refusalToJoin(client, names);
+    if (shortage !== undefined) return client.reply(shortage);
     const replies = names.map((name) => {
       this.#channels.join(client, kind, name.toString('latin1'));
       return this.#confirmation(client, kind, [arg, name]);
@@ -387,8 +402,3 @@ export function asksForChanges({ name }: CommandSpec, args: readonly Buffer[]): 
   const kind = name === 'subscribe' || name === 'psubscribe' ? JOINING[name] : undefined;
   return kind !== undefined && args.slice(1).some((arg) => isAboutKeys(kind, arg.toString('latin1')));
 }
-
-const tooMany = new Failure(
-  `LIMIT a connection can subscribe to at most ${SUBSCRIPTIONS_MAX} channels and patterns`,
-  'limit',
-);

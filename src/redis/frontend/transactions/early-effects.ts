@@ -20,7 +20,7 @@ import { matchesExactly } from '../../../common/glob/glob.ts';
 import { isKeyword } from '../../resp/parse/keyword.ts';
 import { commandOf, nameOf } from '../../commands/registry.ts';
 import { EarlySubscription } from '../pubsub/early-subscription.ts';
-import { type Subscribers, SUBSCRIPTIONS_MAX } from '../pubsub/subscribers.ts';
+import type { Subscribers } from '../pubsub/subscribers.ts';
 import { isScript } from '../scripting/script-args.ts';
 import type { Settings } from '../../settings/settings.ts';
 import type { DispatcherConnection } from '../session/role.ts';
@@ -194,12 +194,13 @@ export class EarlyEffects {
    * client must not receive that message.
    */
   #subscribe(): void {
+    const { connection, subscribers } = this.#deps;
     const published = new Set<string>();
     for (const [place, name, { args }] of this.#keyless(Infinity)) {
       const kind = KINDS.get(name);
       if (name === 'publish') published.add((args[1] ?? EMPTY).toString('latin1'));
       if (kind === undefined) continue;
-      if (this.#listened.size + args.length > SUBSCRIPTIONS_MAX) return;
+      if (subscribers.refusalToJoin(connection, args.slice(1)) !== undefined) return;
       const texts = args.slice(1).map((arg) => arg.toString('latin1'));
       const isPublished = (text: string): boolean =>
         kind === 'channel' ? published.has(text) : matchesAny(text, published);

@@ -1,7 +1,10 @@
 /** Counts and lists the committed keys of one slot, for CLUSTER COUNTKEYSINSLOT and GETKEYSINSLOT. */
 import { type Key, keyBytes, nameOf, type Slot } from '../../../common/ids.ts';
+import { orMemoryFailure } from '../../../common/memory/drawing.ts';
 import { noteProgress } from '../../../common/progress.ts';
+import type { Reply } from '../../../common/reply.ts';
 import { partitionOf, slotOfKey } from '../../../common/slot.ts';
+import { REPLY_TOO_LONG, ResultBudget } from '../../../redis/keyspace/result-budget.ts';
 import type { Span } from '../../log/store-layout.ts';
 import type { State } from '../../state.ts';
 import { snapshotPart } from '../../tables/snapshot-part.ts';
@@ -16,18 +19,27 @@ export function countInSlot(state: State, slot: Slot, database: number): number 
   return count;
 }
 
-/** The maximum number of keys returned, since listing more would delay other clients. */
-const SLOT_KEYS_MAX = 100_000;
-
-/** Up to `count` keys of a slot in one database. */
-export function keysInSlot(state: State, slot: Slot, database: number, count: number): readonly Buffer[] {
-  const wanted = Math.min(count, SLOT_KEYS_MAX);
-  const keys: Buffer[] = [];
-  for (const part of partsOfSlot(state, slot, database)) {
-    for (const name of part) keys.push(keyBytes(name));
-    if (keys.length >= wanted) break;
+/** Up to `count` keys of a slot in one database, or an error if they do not fit into a reply. */
+export function keysInSlot(state: State, slot: Slot, database: number, count: number): Reply {
+  try {
+    return orMemoryFailure(() => firstKeys(partsOfSlot(state, slot, database), count));
+  } catch (error) {
+    if (error !== REPLY_TOO_LONG) throw error;
+    return REPLY_TOO_LONG.failure;
   }
-  return keys.slice(0, wanted);
+}
+
+function firstKeys(parts: Iterable<readonly Key[]>, count: number): readonly Buffer[] {
+  const budget = new ResultBudget();
+  const keys: Buffer[] = [];
+  for (const part of parts) {
+    for (const name of part.slice(0, count - keys.length)) {
+      budget.add(name.length, 1);
+      keys.push(keyBytes(name));
+    }
+    if (keys.length >= count) break;
+  }
+  return keys;
 }
 
 function* partsOfSlot(state: State, slot: Slot, selected: number): Iterable<readonly Key[]> {

@@ -124,12 +124,12 @@ describe('XREAD', () => {
 });
 
 describe("a consumer's backlog", () => {
-  it('is read whole, with or without COUNT, although new entries come in parts', () => {
+  it('is read whole, with or without COUNT, as are its new and its idle entries', () => {
     const model = filled(0);
     model.answer(argsOf('XGROUP CREATE s g 0 MKSTREAM'));
     for (let id = 1; id <= 200; id += 1) model.answer([...argsOf(`XADD s ${id} f`), Buffer.alloc(100_000)]);
     const read = (rest: string): number => entryCountIn(model.answer(argsOf(`XREADGROUP GROUP g c ${rest}`)));
-    expect(read('STREAMS s >') + read('STREAMS s >')).to.equal(200);
+    expect([read('STREAMS s >'), read('CLAIM 0 STREAMS s >')]).to.deep.equal([200, 200]);
     expect([read('STREAMS s 0'), read('COUNT 190 STREAMS s 0')]).to.deep.equal([200, 190]);
   });
 });

@@ -12,6 +12,7 @@ import type { Key } from '../../../../src/common/ids.ts';
 import { Failure, type Reply } from '../../../../src/common/reply.ts';
 import { encodeReply } from '../../../../src/redis/resp/writer.ts';
 import { HandClock } from '../../../support/fakes/hand-clock.ts';
+import { MIB, withMemory } from '../../../support/fakes/hand-memory.ts';
 import { fakeSession } from '../../commands/fake-session.ts';
 
 class Connection {
@@ -293,12 +294,19 @@ describe('the subscribers', () => {
       expect(asks(line), line).to.equal(false);
   });
 
-  it('listens to no more than it may', () => {
-    const names = Array.from({ length: 65_535 }, (_, index) => `${index}`);
-    world.say(anna, 'SUBSCRIBE', ...names);
-    world.say(anna, 'SUBSCRIBE', 'a', 'b');
-    expect(anna.heard().at(-1)).to.match(/^-LIMIT a connection can subscribe to at most 65536/);
+  it('listens to any number of channels', () => {
+    world.say(anna, 'SUBSCRIBE', ...Array.from({ length: 65_536 }, (_, index) => `${index}`));
     world.say(anna, 'SUBSCRIBE', 'a');
-    expect(anna.heard().at(-1)).to.equal('*3 $9 subscribe $1 a :65536');
+    expect(anna.heard().at(-1)).to.equal('*3 $9 subscribe $1 a :65537');
+  });
+
+  it('is refused further channels, and keeps its own, when the memory is full', () => {
+    world.say(anna, 'SUBSCRIBE', ...Array.from({ length: 100 }, (_, index) => `${index}`));
+    withMemory((memory) => {
+      memory.liveHeapBytes = 400 * MIB;
+      world.say(anna, 'SUBSCRIBE', 'a');
+    });
+    expect(anna.heard().at(-1)).to.match(/^-LIMIT /);
+    expect(anna.session.subscriptions).to.equal(100);
   });
 });
