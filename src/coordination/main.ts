@@ -1,6 +1,7 @@
 /** The executable `coordination-server`: reads the settings, opens the log and runs the server. */
 import { openMemoryAccount } from '../common/memory/io/process-memory.ts';
 import { loadConfig } from '../common/config/io/command-line.ts';
+import { refuseLittleMemory } from '../common/config/io/least-memory.ts';
 import { tuneCollector } from '../common/io/garbage.ts';
 import { createLog } from '../common/io/log.ts';
 import { hideSecretArguments, runProgram } from '../common/io/process.ts';
@@ -11,6 +12,7 @@ import { refuseListedGateway } from './io/own-address.ts';
 
 const name = 'coordination-server';
 const config = loadConfig(name, process.argv.slice(2), process.env);
+refuseLittleMemory(name, config);
 hideSecretArguments();
 const log = createLog({ format: config.logFormat, level: config.logLevel });
 openMemoryAccount(config.memoryLimitBytes);

@@ -1,6 +1,7 @@
 /** The executable `piazza-server`: reads the settings, and runs a coordination server and a slave in one process. */
 import { openMemoryAccount } from '../common/memory/io/process-memory.ts';
 import { endWith } from '../common/config/io/command-line.ts';
+import { refuseLittleMemory } from '../common/config/io/least-memory.ts';
 import { hideSecretArguments, runProgram } from '../common/io/process.ts';
 import { messageOf } from '../common/util/thrown.ts';
 import { stopMsOf } from '../common/config/slave-settings.ts';
@@ -24,6 +25,7 @@ const complaints = localComplaints(setup, file !== undefined || input !== undefi
 if (complaints.length > 0) endWith(name, { kind: 'complaints', complaints });
 const complaint = logFileComplaint(config);
 if (complaint !== undefined) endWith(name, { kind: 'complaints', complaints: [complaint] });
+refuseLittleMemory(name, config);
 if (isDaemonWanted(redis) && !isDaemon) void daemonize(input).then((status) => process.exit(status));
 else serve();
 

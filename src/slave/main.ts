@@ -3,6 +3,7 @@ import { openMemoryAccount } from '../common/memory/io/process-memory.ts';
 import { packageVersion } from '../common/io/version.ts';
 
 import { loadConfig } from '../common/config/io/command-line.ts';
+import { refuseLittleMemory } from '../common/config/io/least-memory.ts';
 import { stopMsOf } from '../common/config/slave-settings.ts';
 import { withLocalSecret } from '../common/io/local-secret.ts';
 import { createLog, writeAll } from '../common/io/log.ts';
@@ -14,6 +15,7 @@ async function main(argv: readonly string[]): Promise<void> {
   // If a startup promise never settles, Node exits once its event loop is empty. That must not look like success.
   process.exitCode = 1;
   const config = loadConfig('slave-server', argv, process.env);
+  refuseLittleMemory('slave-server', config);
   const complaint = await unreachableComplaint(config, argv);
   if (complaint !== undefined) {
     writeAll(2, `slave-server: ${complaint}\n`);

@@ -22,7 +22,7 @@ import type {
 import { BrokenStore } from '../common/store/sealed.ts';
 import { runTask, type Task, until } from '../common/task.ts';
 import { checkBounds, checkChange, takeRecords } from './checks.ts';
-import { FullDisk } from './full-disk.ts';
+import { FullDisk, saysFull } from './full-disk.ts';
 import { hasCheckMark } from './integrity/check-mark.ts';
 import { FileWatch, type Watched } from './integrity/file-watch.ts';
 import { FACTOR_BYTES, KeyIndex } from './integrity/key-index.ts';
@@ -186,6 +186,18 @@ export class StorageEngine implements OrderedStore {
   /** The used and the reusable space in LMDB's file. Undefined if the store has failed, or is closed. */
   get space(): Pick<Lmdb['file'], 'tablesBytes' | 'reusableBytes'> | undefined {
     return this.#failure !== undefined || this.#isClosed ? undefined : this.#lmdb.file;
+  }
+
+  /** Gives space that has been unused since the last call back to the disk. `isLow`: the disk is nearly full. */
+  release(isLow: boolean): void {
+    if (this.#failure !== undefined || this.#wakeClose !== undefined || this.#isClosed) return;
+    try {
+      this.#log.release();
+      this.tables.release(isLow);
+    } catch (error) {
+      // A file system that copies on write may need space even to truncate. The next call tries again.
+      if (!saysFull(error)) this.#fail(error);
+    }
   }
 
   /** The size of the WAL's files. */

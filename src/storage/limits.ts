@@ -1,4 +1,5 @@
 /** The thresholds of the storage engine. The simulation lowers them, so that small stores reach them, too. */
+import { scaledToDisk } from '../common/disk-space.ts';
 import { scaledToMemory } from '../common/memory/limits.ts';
 
 export interface StorageLimits {
@@ -57,14 +58,14 @@ export interface DirectLimits {
 
 /** The limits used in production. */
 export const storageLimits = (): StorageLimits => ({
-  segmentBytes: 16 << 20,
-  mergedBytes: 4 << 20,
+  segmentBytes: scaledToDisk(16 << 20),
+  mergedBytes: scaledToDisk(4 << 20),
   unflushedBytes: 8 << 20,
   unflushedBytesMax: 32 << 20,
   fastFlushesMin: 100,
   direct: { blockBytes: 4_096, growthBytes: 256 << 10, stagedBytesMax: 1 << 20 },
-  transactionChanges: 2_048,
-  transactionBytes: 8 << 20,
+  transactionChanges: scaledToDisk(2_048),
+  transactionBytes: scaledToDisk(8 << 20),
   // Enough for twelve million keys.
   indexBytesMax: scaledToMemory(256 << 20),
   indexedKeys: 8_192,

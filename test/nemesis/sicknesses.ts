@@ -10,7 +10,7 @@ export interface Sickness {
   strike(world: SicknessesDeps, id: string): Heal | Promise<Heal>;
 }
 
-const NEARLY_FULL_BYTES = 50_000_000;
+const NEARLY_FULL_BYTES = 20_000_000;
 const LOST_SHARE = 0.3;
 const PACKET_BYTES_MAX = 1_400;
 

@@ -33,6 +33,13 @@ export function limitMemoryTo(processBytes: number, heapBytes = Infinity): void 
 /** Scales a limit to this process's memory. A power of two remains a power of two. */
 export const scaledToMemory = (bytes: number): number => bytes / divisor;
 
+/**
+ * Like `scaledToMemory`, for a buffer whose size only affects speed. Below 256 MiB it shrinks faster than the memory,
+ * most of which an idle server then takes.
+ */
+export const scaledToSpareMemory = (bytes: number): number =>
+  bytes / divisor / (memoryBytes < ENOUGH_BYTES / DIVISOR_MAX ? 4 : 1);
+
 /** Like `scaledToMemory`, for a limit that is designed for 4 GiB. */
 export const scaledToAmpleMemory = (bytes: number): number =>
   memoryBytes >= 2 * ENOUGH_BYTES ? bytes : bytes / 2 / divisor;

@@ -17,9 +17,11 @@ import type { State } from '../state.ts';
  */
 const TRANSFER_MS = 2_000;
 
-/** Handles a change between low and sufficient disk space, and has it reported at once. */
-export function onSpace(state: State, isLow: boolean): void {
+/** Handles a check of the disk. A change between low and sufficient space is reported at once. */
+export function onSpace(state: State, isLow: boolean, roomBytes = Infinity): void {
   const { host, view } = state;
+  host.roomBytes = roomBytes;
+  host.admittedBytes = 0;
   if (isLow === host.isLowOnSpace) return;
   host.isLowOnSpace = isLow;
   state.reportedAt = NEVER;

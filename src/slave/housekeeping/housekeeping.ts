@@ -7,7 +7,7 @@
  */
 import { selectedCounts } from '../serving/reads/mapped-counts.ts';
 import type { SlaveId } from '../../common/ids.ts';
-import { scaledToMemory } from '../../common/memory/limits.ts';
+import { scaledToDisk, scaledToMachine } from '../../common/disk-space.ts';
 import { severityOf } from '../../common/message/health.ts';
 import { indexSummaryOf } from '../../common/message/index-summary.ts';
 import { after, FOREVER, type Instant, later, sooner } from '../../common/time.ts';
@@ -45,7 +45,7 @@ import { DatabaseCounts, type Keyspace } from '../../common/database-counts.ts';
 import { countKeys, countSome, isDirty, isSlowToCount } from '../tables/tables.ts';
 import { sweepSome, sweepWithin } from './sweep.ts';
 import { unlessBroken } from '../replication/table-damage.ts';
-import { RETIRED_KEEP_MS, trimLog } from '../persistence/retention.ts';
+import { keptLogBytesOf, RETIRED_KEEP_MS, trimLog } from '../persistence/retention.ts';
 import { scrubSome } from '../integrity/scrub.ts';
 import { indexReportsOf } from '../serving/search/reports.ts';
 import { probesDueAt, tendHealth } from '../control/probing.ts';
@@ -193,12 +193,17 @@ function checkpointTables(state: State, replicas: readonly Replica[]): void {
   const isRound = host.now - state.checkpointedAt >= CHECKPOINT_ROUND_MS;
   if (isRound) state.checkpointedAt = host.now;
   const isRoomy = takesManyKeys(host.tables, host.limits) && state.maxmemory.bytes === 0;
-  const keysMax = isRoomy ? TABLE_MANY_KEYS_MAX : TABLE_KEYS_MAX;
+  const keysMax = scaledToDisk(isRoomy ? TABLE_MANY_KEYS_MAX : TABLE_KEYS_MAX);
   if (isRoomy) countAhead(replicas, host);
+  // Deleted and flushed keys free their space only with a checkpoint.
+  const isUrgent = ({ table }: Replica): boolean =>
+    hasOutdated(state.records) ||
+    host.isLowOnSpace ||
+    (host.roomBytes < Infinity && table.leftovers.length > 0);
   const isDue = (replica: Replica): boolean =>
     replica.table.memtables.size >= keysMax ||
     isWithholding(replica) ||
-    (isRound && (hasOutdated(state.records) || isCheckpointDue(replica, host.now)));
+    (isRound && (isUrgent(replica) || isCheckpointDue(replica, host.now)));
   const due = replicas.filter((replica) => (isMuch || isDue(replica)) && !isCheckBehind(replica, host));
   checkpointSome(due, host);
   trimLog(state, replicas);
@@ -207,15 +212,15 @@ function checkpointTables(state: State, replicas: readonly Replica[]): void {
 /** Measures the data awaiting checkpoints, in memtables and log. Returns whether all tables need a checkpoint now. */
 function weighWaiting(state: State, replicas: readonly Replica[]): boolean {
   const { host } = state;
-  const bytesMax = scaledToMemory(CHECKPOINT_BYTES);
-  const surplusBytes = Math.max(0, state.records.bytes - state.config.logKeepBytes);
+  const bytesMax = scaledToMachine(CHECKPOINT_BYTES);
+  const surplusBytes = Math.max(0, state.records.bytes - keptLogBytesOf(state));
   host.heldBytes = replicas.reduce((sum, { table }) => sum + table.memtables.bytes, 0);
   host.waitingKeys = waitingKeysOf(replicas, host);
   const hasManyKeys = hasTooManyKeys(host) || replicas.some((replica) => hasFullMemtable(replica, host));
   host.holdsMuch = hasManyKeys || Math.max(host.heldBytes, surplusBytes) >= bytesMax;
-  host.isLogLong = surplusBytes >= scaledToMemory(SURPLUS_BYTES_MAX);
+  host.isLogLong = surplusBytes >= scaledToMachine(SURPLUS_BYTES_MAX);
   if (host.damage !== undefined)
-    host.damage.isFull = host.heldBytes + surplusBytes >= scaledToMemory(host.limits.damagedBytes);
+    host.damage.isFull = host.heldBytes + surplusBytes >= scaledToMachine(host.limits.damagedBytes);
   // A learner may pin the log, and then no checkpoint shortens it. So only the log's growth counts.
   const hasGrown = surplusBytes - state.surplusBytes >= bytesMax;
   if ((hasGrown && canCheckpointsRelieve(replicas, host)) || surplusBytes < state.surplusBytes)

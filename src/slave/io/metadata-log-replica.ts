@@ -26,6 +26,9 @@ import type { StoreFailure } from '../../common/store/ordered-store.ts';
 /** `dir`: the slave's directory. */
 export const metadataLogDirectory = (dir: string): string => join(dir, 'journal');
 
+/** Two files of this size are allocated in advance, so that the replica also starts and votes on a full disk. */
+const SEGMENT_BYTES = 256 << 10;
+
 interface Events {
   readonly log: Log;
   readonly onFailure: (error: StoreFailure) => void;
@@ -63,6 +66,8 @@ export class MetadataLogReplica {
     const store = openDiskStore({
       dir,
       durability: 'fsync',
+      segmentBytes: SEGMENT_BYTES,
+      isReserved: true,
       checkEveryMs: METADATA_LOG_CHECK_MS,
       onDamage,
       onFailure,

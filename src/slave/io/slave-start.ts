@@ -60,6 +60,8 @@ export async function startSlave(options: SlaveOptions): Promise<RunningSlave> {
           ? `the disk of ${config.dir} is full: writes wait until there is space`
           : `the disk of ${config.dir} has space again`,
       ),
+    onSpareError: (why) =>
+      log.warn(`this slave may not start on a full disk, since it has no spare files: ${why}`),
     isBehind: () => started.slave?.isBehind === true,
   };
   const nonce = randomBytes(NONCE_BYTES).toString('hex');

@@ -66,7 +66,7 @@ export class OtherSlave extends Error {
 
 export type StoreEvents = Pick<
   DiskStoreOptions,
-  'onFull' | 'onChecked' | 'onDamage' | 'onLogDamage' | 'onFailure' | 'isBehind'
+  'onFull' | 'onSpareError' | 'onChecked' | 'onDamage' | 'onLogDamage' | 'onFailure' | 'isBehind'
 >;
 
 /** Opens the store that the settings name. Throws a `StoreFailure` if it cannot. */

@@ -5,7 +5,7 @@
  * checkpoints, so that large values do not get a slave declared dead.
  */
 import { emptyHistogram, observe } from '../../common/histogram.ts';
-import { scaledToMemory } from '../../common/memory/limits.ts';
+import { scaledToMachine } from '../../common/disk-space.ts';
 import { bytesText } from '../../common/text/amounts.ts';
 import { Deque } from '../../common/util/deque.ts';
 import { after, type Instant, later, LONG_AGO, sooner } from '../../common/time.ts';
@@ -92,7 +92,7 @@ export class CommitWatch {
 
   /** Whether clients wait for a very large checkpoint. The slave counts as busy then, until `isHung` says otherwise. */
   get isHeldUp(): boolean {
-    return this.#since.length > 0 && this.#bytesAhead >= scaledToMemory(BEHIND_BYTES);
+    return this.#since.length > 0 && this.#bytesAhead >= scaledToMachine(BEHIND_BYTES);
   }
 
   /** The message for the operator when `isHung` is true. */

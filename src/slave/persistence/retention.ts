@@ -40,13 +40,20 @@ export function noteArchived({ archived }: State, positions: readonly LogPositio
 const backlogBytesMax = ({ config, host }: State): number =>
   config.backlogSizeBytes || Math.max(BACKLOG_BYTES_MIN, BACKLOG_SHARE * host.tables.bytes);
 
+/** The kept log gives way to data: it takes at most this fraction of the room that is left on the disk. */
+const ROOM_SHARE = 1 / 4;
+
+export const keptLogBytesOf = ({ config, host }: State): number =>
+  Math.min(config.logKeepBytes, ROOM_SHARE * host.roomBytes);
+
 export function trimLog(state: State, replicas: readonly Replica[]): void {
-  const { records, config, host, archived } = state;
+  const { records, host, archived } = state;
+  const keptBytes = keptLogBytesOf(state);
   const isForSlave = isBacklogForSlave(state, replicas);
   const mayBeWanted = host.backlog !== undefined && (isForSlave || archived.size > 0);
   const bytesMax = backlogBytesMax(state);
-  const isGathering = mayBeWanted && records.bytes < config.logKeepBytes * (1 + BATCH_SHARE);
-  const leaving = dropRecords(state, isGathering ? Infinity : config.logKeepBytes);
+  const isGathering = mayBeWanted && records.bytes < keptBytes * (1 + BATCH_SHARE);
+  const leaving = dropRecords(state, isGathering ? Infinity : keptBytes);
   const isWanted = !host.isLowOnSpace && (isForSlave || isArchiverBehind(state, replicas, leaving));
   const backlog = isWanted ? host.backlog : undefined;
   backlog?.add(new Map([...leaving].filter(([replica]) => isMember(replica))), bytesMax);

@@ -5,7 +5,7 @@
  *
  * Invariant: a WAL commit never waits for a checkpoint that is itself waiting for the WAL.
  */
-import { scaledToMemory } from '../../common/memory/limits.ts';
+import { scaledToMachine } from '../../common/disk-space.ts';
 import { canCheckpointsRelieve, hasTooManyKeys } from '../replication/checkpointer.ts';
 import { unsettledBytesOf } from '../replication/history.ts';
 import { type Host, isMember, type Replica } from '../replication/replica.ts';
@@ -34,7 +34,7 @@ export function waitingKeysOf(replicas: readonly Replica[], host: Host): number 
 }
 
 const areCheckpointsBehind = (state: State): boolean =>
-  (state.host.heldBytes > scaledToMemory(BEHIND_BYTES) || hasTooManyKeys(state.host)) &&
+  (state.host.heldBytes > scaledToMachine(BEHIND_BYTES) || hasTooManyKeys(state.host)) &&
   canCheckpointsRelieve(replicasOf(state), state.host);
 
 export const isStalled = (state: State): boolean =>
@@ -42,7 +42,7 @@ export const isStalled = (state: State): boolean =>
 
 /** Whether a single running checkpoint holds nearly all the data in memtables and uncommitted entries. */
 function isLittleWaiting(state: State): boolean {
-  const little = scaledToMemory(LITTLE_BYTES);
+  const little = scaledToMachine(LITTLE_BYTES);
   let bytes = state.host.heldBytes;
   let largest = 0;
   for (const replica of replicasOf(state)) {
@@ -64,5 +64,5 @@ export function stallBytesOf(state: State): number {
     table.checkpointing === undefined ? 0 : table.memtables.size,
   );
   const pagesBytes = takesManyKeys(host.tables, host.limits) ? 0 : PAGE_BYTES * Math.max(0, ...sizes);
-  return Math.max(scaledToMemory(BEHIND_BYTES), host.heldBytes, pagesBytes);
+  return Math.max(scaledToMachine(BEHIND_BYTES), host.heldBytes, pagesBytes);
 }

@@ -6,7 +6,7 @@
  * tables (K2).
  */
 import { BUSY_WAIT_MS_MAX } from '../../common/busy.ts';
-import { scaledToMemory } from '../../common/memory/limits.ts';
+import { scaledToMachine } from '../../common/disk-space.ts';
 import type { Stamp } from '../../common/time.ts';
 import {
   type BegunCheckpoint,
@@ -28,7 +28,7 @@ import { clearLeftovers } from './leftovers.ts';
 export const CHECKPOINT_BYTES = 32 << 20;
 
 export const hasTooManyKeys = (host: Host, keys = host.waitingKeys): boolean =>
-  keys >= scaledToMemory(host.limits.waitingKeys);
+  keys >= scaledToMachine(host.limits.waitingKeys);
 
 /** Whether the replica's next checkpoint would be too large if its memtable grew further. */
 export const hasFullMemtable = ({ table }: Replica, host: Host): boolean =>

@@ -7,14 +7,14 @@
  * Meanwhile it repeats an old acknowledgement, so that the owner does not time out (`migration/sender.ts`). The slave
  * does not declare itself busy to the whole cluster (B2), since it serves its other partitions normally.
  */
-import { scaledToMemory } from '../../common/memory/limits.ts';
+import { scaledToMachine } from '../../common/disk-space.ts';
 import { CHECKPOINT_BYTES, hasFullMemtable } from './checkpointer.ts';
 import { type Host, learningOf, type Replica } from './replica.ts';
 
 /** Whether the learner's memtables are too large. A damaged slave makes no checkpoints, and has its own limit (K2). */
 function isAheadOfTables(replica: Replica, host: Host): boolean {
   const { size, bytes } = replica.table.memtables.active;
-  const bytesMax = scaledToMemory(CHECKPOINT_BYTES);
+  const bytesMax = scaledToMachine(CHECKPOINT_BYTES);
   // Many partitions may catch up at once, so the total over all memtables is limited, too.
   const hasManyBytes = bytes >= bytesMax || (size > 0 && host.heldBytes >= 2 * bytesMax);
   return host.damage === undefined && (hasFullMemtable(replica, host) || hasManyBytes);

@@ -12,7 +12,7 @@
  */
 import type { Key } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
-import { scaledToMemory } from '../../common/memory/limits.ts';
+import { scaledToMachine } from '../../common/disk-space.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { isLongKey, SHORT_KEY_BYTES_MAX } from '../../common/limits.ts';
@@ -33,7 +33,7 @@ const PACKING_COST = 1 / 4;
  * Whether large checkpoints are cheap: they run in another thread, and the store is small enough to need little memory.
  */
 export const takesManyKeys = ({ runsJobs, bytes }: TableStore, limits: Limits): boolean =>
-  runsJobs && bytes <= scaledToMemory(limits.smallStoreBytes);
+  runsJobs && bytes <= scaledToMachine(limits.smallStoreBytes);
 
 function isForThread(store: TableStore, { size, bytes }: Memtable, limits: Limits): boolean {
   const isSmall = size <= limits.inPlace.keys && bytes <= limits.inPlace.bytes;

@@ -1,4 +1,5 @@
 /** Findings about what each process reports of its machine: disk, fsync, memory, `maxmemory` and clock. */
+import { reserveOf } from '../../common/disk-space.ts';
 import { BOUNDS_MS } from '../../common/histogram.ts';
 import type { Status } from '../../common/message/admin.ts';
 import { bytesText, counted, durationText } from '../../common/text/amounts.ts';
@@ -13,8 +14,8 @@ const MIB = 1_048_576;
  */
 const FREE_SHARE_MIN = 0.1;
 const PLENTY_BYTES = 5_120 * MIB;
-/** The least free space without a warning: twice the smallest reserve at which a slave refuses writes. */
-const FREE_BYTES_MIN = 256 * MIB;
+/** The least free space without a warning, as a multiple of the reserve below which a slave refuses writes. */
+const RESERVES_MIN = 2;
 
 /** The fewest free inodes without a warning: enough for the files of a start, the write-ahead log and the backlog. */
 const FREE_INODES_MIN = 200;
@@ -68,7 +69,7 @@ function disk(report: NamedReport, status: Status): Finding | undefined {
   }
   if (space === undefined) return undefined;
   const wanted = Math.min(FREE_SHARE_MIN * space.totalBytes, Math.max(PLENTY_BYTES, dataBytes));
-  if (space.freeBytes >= Math.max(FREE_BYTES_MIN, wanted)) return undefined;
+  if (space.freeBytes >= Math.max(RESERVES_MIN * reserveOf(space.totalBytes), wanted)) return undefined;
   const text = `the disk of ${nameOf(report)} has only ${free ?? ''}`;
   return { level: 'warning', check: 'disk', text, advice };
 }

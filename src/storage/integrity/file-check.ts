@@ -92,6 +92,15 @@ export class FileCheck {
     }
   }
 
+  /** The pages that transactions before this one have freed. They are in no order, and may repeat. */
+  freedBefore(transaction: number): readonly Overflow[] {
+    const runs: Overflow[] = [];
+    this.#walkFreeList((key, list) => {
+      if (u64At(key, 0) < transaction) for (const run of freeRunsIn(list)) runs.push(run);
+    });
+    return runs;
+  }
+
   checksumOfFreeList(): number {
     let sum = 0;
     this.#walkFreeList((key, list) => (sum = checksum(list, checksum(key, sum))));

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 
 import { spaceOf } from '../../common/disk-space.ts';
 import type { Change, RangeLimit, StoredRecord } from '../../common/store/ordered-store.ts';
+import { messageOf } from '../../common/util/thrown.ts';
 import { type EngineOptions, StorageEngine } from '../engine.ts';
 import { type StorageLimits, storageLimits } from '../limits.ts';
 import { openLmdb } from '../lmdb/io/open-lmdb.ts';
@@ -12,6 +13,13 @@ import { openingFailureOf } from '../store-failures.ts';
 import type { DurableStore } from './durable-store.ts';
 import { platformIn } from './node-platform.ts';
 import { promiseOf } from './promises.ts';
+import { isNearlyFull, keepSpareFiles } from './spare-files.ts';
+
+const FULL_MERGED_BYTES = 128 << 10;
+
+/** How often unused space is given back to the disk. */
+const RELEASE_MS = 3_000;
+const LOW_RELEASE_MS = 500;
 
 type Limits = Partial<Pick<StorageLimits, 'segmentBytes' | 'indexBytesMax' | 'checkedBytesMax'>>;
 
@@ -24,6 +32,8 @@ export interface DiskStoreOptions extends EngineOptions, Limits {
    * is used.
    */
   readonly jobProgram?: URL;
+  /** Called if the files for a start on a full disk cannot be written. The store works without them. */
+  readonly onSpareError?: (why: string) => void;
 }
 
 /**
@@ -44,6 +54,10 @@ function limitsOf(options: DiskStoreOptions): StorageLimits {
   return {
     ...usual,
     segmentBytes: options.segmentBytes ?? usual.segmentBytes,
+    // Merging is optional, and on a full disk the new segment must fit into a spare file.
+    mergedBytes: isNearlyFull(options.dir)
+      ? Math.min(usual.mergedBytes, FULL_MERGED_BYTES)
+      : usual.mergedBytes,
     indexBytesMax: options.indexBytesMax ?? usual.indexBytesMax,
     checkedBytesMax: mayDefer ? (options.checkedBytesMax ?? usual.checkedBytesMax) : Infinity,
   };
@@ -54,6 +68,7 @@ export class DiskStore implements DurableStore {
   readonly #options: DiskStoreOptions;
   readonly #engine: StorageEngine;
   #closed: Promise<void> | undefined;
+  #releaseTimer: NodeJS.Timeout | undefined;
 
   constructor(options: DiskStoreOptions) {
     const { dir, jobProgram, mapSizeMax } = options;
@@ -86,7 +101,19 @@ export class DiskStore implements DurableStore {
   }
 
   close(): Promise<void> {
+    clearInterval(this.#releaseTimer);
     return (this.#closed ??= promiseOf(this.#engine.close()));
+  }
+
+  noteSpace(isLow: boolean): void {
+    clearInterval(this.#releaseTimer);
+    const release = (): void => this.#engine.release(isLow);
+    this.#releaseTimer = setInterval(release, isLow ? LOW_RELEASE_MS : RELEASE_MS).unref();
+    try {
+      if (!isLow) keepSpareFiles(this.#options.dir);
+    } catch (error) {
+      this.#options.onSpareError?.(messageOf(error));
+    }
   }
 
   checkFiles(): Promise<void> {

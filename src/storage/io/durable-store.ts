@@ -27,6 +27,11 @@ export interface DurableStore extends OrderedStore {
   rememberDamage?(): void;
   /** Call this when a start has found no damaged record. It cancels an earlier `rememberDamage`. */
   confirmSound?(): void;
+  /**
+   * Call this when the disk's space becomes low or sufficient. From the first call on, the store gives unused space back
+   * to the file system, and keeps spare files for a start on a full disk.
+   */
+  noteSpace?(isLow: boolean): void;
   /** Resolves when all earlier commits are on disk, whatever the store's durability is. */
   flush(): Promise<void>;
   /** Resolves when all commits are done, and the directory is free for the next process. */

@@ -44,6 +44,7 @@ import type {
   TableStore,
 } from '../table-store.ts';
 import type { CheckedFile, CheckedTree, JobRunner, Lmdb, LmdbView, MappedTree } from './lmdb.ts';
+import { NO_CHANGE, PageRelease } from './page-release.ts';
 import { firstOf, keysInSteps } from './steps.ts';
 
 interface Waiting {
@@ -106,6 +107,7 @@ export class LmdbTables implements TableStore {
   readonly #views = new Set<LmdbView>();
   readonly #moving: MovingSnapshots;
   readonly #prefetcher: Prefetcher;
+  readonly #release: PageRelease;
   #isWorking = false;
   #isWriting = false;
   #mustCheck = false;
@@ -123,6 +125,7 @@ export class LmdbTables implements TableStore {
     this.#thread = lmdb.thread;
     this.#parent = parent;
     this.#prefetcher = new Prefetcher(lmdb, (read) => this.#ifSound(read));
+    this.#release = new PageRelease(lmdb, platform.loop);
     this.#moving = new MovingSnapshots({
       loop: platform.loop,
       limits,
@@ -363,6 +366,13 @@ export class LmdbTables implements TableStore {
     });
   }
 
+  /** Gives unused pages back to the disk, if that is worthwhile. `isLow`: the disk is nearly full. */
+  release(isLow: boolean): void {
+    if (this.#isWorking || this.#reads.isSuspect || this.#views.size > 0) return;
+    this.#release.isWanted = this.#release.isDue(isLow);
+    if (this.#release.isWanted) this.commit(NO_CHANGE, () => undefined);
+  }
+
   *#work(): Task {
     for (let group = this.#take(); group.length > 0; group = this.#take()) {
       yield* this.#parent.logOnDisk();
@@ -384,6 +394,8 @@ export class LmdbTables implements TableStore {
       if (first?.job !== undefined) yield* this.#run(group.flatMap(({ job }) => job ?? []));
       else if (first?.isAlone === true) yield* this.#writeInSteps(first.changes);
       else yield* this.#write(group.flatMap(({ changes }) => changes));
+      if (this.#release.isWanted)
+        yield* this.#release.run(() => this.#waiting.length > 0 || this.#parent.isClosed());
       return true;
     } catch (error) {
       if (!(error instanceof BrokenStore) && !saysDamaged(error)) throw error;

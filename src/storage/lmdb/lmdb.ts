@@ -29,6 +29,11 @@ export interface Lmdb {
    * overwritten.
    */
   openImages(): Images;
+  /**
+   * Gives back to the disk the pages that the next transaction could overwrite, a few in each step. No transaction may
+   * begin before the last step that is taken. Absent if the file system cannot do that.
+   */
+  readonly releasePages?: (() => Iterable<void>) | undefined;
   /** The error that put LMDB into its fatal state (`MDB_PANIC`), if any. */
   panic(): Task<StoreFailure | undefined>;
   close(): Task;

@@ -64,6 +64,12 @@ export class SegmentFiles {
     if (file.size() > GROWTH_MAX * this.#usualBytes) file.truncate(this.#usualBytes);
   }
 
+  /** Gives the space of a free file back to the disk, except for the usual size if it `isNext` to be reused. */
+  release(file: OpenFile, isNext: boolean): void {
+    const keptBytes = isNext ? this.#usualBytes : 0;
+    if (file.size() > keptBytes) file.truncate(keptBytes);
+  }
+
   close(): void {
     for (const file of this.#all) file.close();
   }
@@ -93,6 +99,13 @@ export const bufferedWriter: LogWriter = {
   flushNow: (file) => file.flushNow(),
   close: () => undefined,
 };
+
+/** The largest files come first, since overwriting them takes no more of the disk. */
+export const largestFirst = (files: readonly OpenFile[]): OpenFile[] =>
+  files
+    .map((file) => ({ file, size: file.size() }))
+    .sort((one, other) => other.size - one.size)
+    .map(({ file }) => file);
 
 /** Reads the whole file. */
 export function bytesOf(file: OpenFile): Buffer {

@@ -11,8 +11,8 @@
  * and the recovery. Acknowledging commits is up to `group-commit.ts`.
  *
  * Invariants
- *   1. A file is reused only when all its needed data is in other files, and is durable there if it was ever
- *      durable.
+ *   1. A file is reused or truncated only when all its needed data is in other files, and is durable there if it was
+ *      ever durable.
  *   2. After an error, nothing is appended or flushed before `writeAgain`.
  *   3. A flush mark is written after its flush has ended, and before the flush is reported (`flush-mark.ts`).
  */
@@ -30,7 +30,7 @@ import { LogRecovery, type Tail } from './log-recovery.ts';
 import { MarkFile } from './mark-file.ts';
 import { nameOf, type Put, ResidentRecords } from './records.ts';
 import type { SegmentPart } from './segment-check.ts';
-import { bufferedWriter, type LogWriter, SegmentFiles } from './segment-files.ts';
+import { bufferedWriter, largestFirst, type LogWriter, SegmentFiles } from './segment-files.ts';
 import { encodeHead, endOf, type WalHeader, type Linked, type RecoveredStore } from './segments.ts';
 
 export interface SegmentLogOptions {
@@ -94,6 +94,8 @@ export class SegmentLog {
   readonly #writer: LogWriter;
   #records: ResidentRecords;
   #free: OpenFile[];
+  /** The files that have been free since the last `release`. */
+  #unused = new Set<OpenFile>();
   /** The segments in use, oldest first. The last one is appended to. */
   readonly #live: Live[] = [];
   /** Segments whose contents were written again elsewhere, but are not on disk there yet. */
@@ -195,6 +197,7 @@ export class SegmentLog {
     for (const { file } of this.#live) this.#writer.flushNow(file);
     if (this.#options.isReserved)
       while (this.#files.all.length < RESERVED) this.#free.push(this.#files.make(true));
+    this.#free = largestFirst(this.#free);
     this.#beginAgain();
     this.flushNow();
   }
@@ -298,6 +301,14 @@ export class SegmentLog {
     }));
   }
 
+  /** Truncates the files that have been free since the last call, but for one. Throws the system's error. */
+  release(): void {
+    this.#free = largestFirst(this.#free);
+    for (const [index, file] of this.#free.entries())
+      if (this.#unused.has(file)) this.#files.release(file, index === 0);
+    this.#unused = new Set(this.#free);
+  }
+
   /** Makes the next commit begin a new segment. */
   endSegment(): void {
     this.#ended = this.#last;
@@ -351,6 +362,7 @@ export class SegmentLog {
     const pieces = encodeHead(head, [...this.#records.small(), ...puts], about);
     this.#free = this.#free.filter((free) => !free.isLost());
     const file = this.#free.shift() ?? this.#files.make(false);
+    this.#unused.delete(file);
     this.#live.push({
       number: head.number,
       file,

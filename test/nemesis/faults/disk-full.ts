@@ -3,7 +3,7 @@ import type { DiskKind } from '../disk.ts';
 import { type Fault, type FaultDeps, missing, victimOf } from '../fault.ts';
 
 /** Far below the reserve, and enough for what was accepted before that was noticed. */
-const LEFT_BYTES = 32 * 1_048_576;
+const LEFT_BYTES = 20 * 1_048_576;
 
 /** The slave that has a small disk to itself. */
 const among = ({ slaves }: FaultDeps): readonly string[] => slaves.slice(2, 3);

@@ -88,6 +88,7 @@ export class StoreWorkload {
     const { world } = this.#parts;
     const group = world.between(0, GROUPS - 1);
     const dice = world.between(1, 20);
+    if (world.chance(20)) this.#parts.engine.release(false);
     if (dice <= 10) this.#append();
     else if (dice <= 12) this.#rewrite(group);
     else if (dice === 13) this.#clear(group);

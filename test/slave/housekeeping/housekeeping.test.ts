@@ -41,6 +41,18 @@ function pass(benches: readonly SlaveBench[]): void {
 const committed = (bench: SlaveBench): readonly Change[] =>
   bench.effects.flatMap((effect) => (effect.kind === 'commit' ? effect.changes : []));
 
+describe('the kept log', () => {
+  it('gives way when the disk has little room', () => {
+    const a = alone(1 << 20);
+    for (let count = 0; count < 10; count += 1) a.run(`SET ${K1} ${'x'.repeat(1_000)}`);
+    pass([a]);
+    expect(a.state.records.bytes).to.be.above(10_000);
+    a.feed({ kind: 'space', isLow: false, roomBytes: 12_000 });
+    pass([a]);
+    expect(a.state.records.bytes).to.be.within(1_000, 3_000);
+  });
+});
+
 describe('filling tables', () => {
   it('waits, so that a later write of a key replaces an earlier one first', () => {
     const a = alone();

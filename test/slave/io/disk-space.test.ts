@@ -15,6 +15,10 @@ describe('the reserve of disk space', () => {
     expect(reserveOf(10_000_000 * MIB)).to.equal(GIB);
   });
 
+  it('is an eighth of a disk below 1 GiB', () => {
+    expect(reserveOf(96 * MIB)).to.equal(12 * MIB);
+  });
+
   it('is touched below it, and left a quarter above it', () => {
     expect([101, 100, 99].map((free) => isLowSpace(free, 100, false))).to.deep.equal([false, false, true]);
     expect([99, 124, 125].map((free) => isLowSpace(free, 100, true))).to.deep.equal([true, true, false]);
@@ -99,6 +103,26 @@ describe('a watch on disk space', () => {
       read: (_, done) => done(undefined, stats),
     });
     expect(told).to.deep.equal([true]);
+  });
+
+  it('says how many bytes of writes fit, which the log and the tables both take', () => {
+    const rooms: number[] = [];
+    for (const [free, reusable] of [
+      [50, 0],
+      [2.25, 0],
+      [0.75, 3],
+      [0.1, 3],
+    ] as const)
+      watchDiskSpace({
+        dir: '/data',
+        clock,
+        onError: () => expect.fail('it can be read'),
+        onChange: () => undefined,
+        onRoom: (bytes) => rooms.push(bytes / GIB),
+        reusableBytes: () => reusable * GIB,
+        read: (_, done) => done(undefined, { blocks: 100 * GIB, bavail: free * GIB, bsize: 1 }),
+      });
+    expect(rooms).to.deep.equal([Infinity, 1, 0.5, 0]);
   });
 
   it('reports an error, and goes on', () => {

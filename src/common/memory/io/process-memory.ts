@@ -5,16 +5,13 @@ import { now } from '../../io/clock.ts';
 import { collectAndRelease, releaseHeapPages } from '../../io/garbage.ts';
 import { lowerMemoryLimit, systemMemoryBytes, anonymousBytes } from '../../io/resources.ts';
 import { drawOn, hasRoom } from '../drawing.ts';
-import { limitMemoryTo } from '../limits.ts';
+import { limitMemoryTo, scaledToMemory } from '../limits.ts';
 import { type Gauge, MemoryRoot, type Measurement } from '../root.ts';
-
-/** Below this, an idle server would leave no room for commands. */
-const LIMIT_BYTES_MIN = 128 << 20;
 
 /** Reading the resident memory takes three system calls, so a reading is used for this long. */
 const RESIDENT_KEPT_MS = 5;
 
-/** How often a server looks whether garbage must go, also if no large work asks. */
+/** How often a server looks whether garbage must go, also if no large work asks. A small memory fills sooner. */
 const LOOK_MS = 250;
 
 /** Above this share of the limit, the resident memory is worth the time that it takes to shrink the heap. */
@@ -61,10 +58,10 @@ export const processMemory = (): typeof memory => memory;
 
 /** Call this once in each thread that serves clients, before anything else. `optionBytes` is `--memory-limit`. */
 export function openMemoryAccount(optionBytes: number): void {
-  const bytes = Math.max(LIMIT_BYTES_MIN, lowerMemoryLimit(optionBytes));
+  const bytes = lowerMemoryLimit(optionBytes);
   const root = new MemoryRoot({ bytes, heapBytes }, new ProcessGauge());
   limitMemoryTo(bytes, heapBytes);
   drawOn(root);
-  setInterval(() => hasRoom(0), LOOK_MS).unref();
+  setInterval(() => hasRoom(0), scaledToMemory(LOOK_MS)).unref();
   memory = { limit: { bytes, heapBytes }, usableBytes: root.refusalMark.bytes };
 }

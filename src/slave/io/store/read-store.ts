@@ -1,6 +1,7 @@
 /** Reads a starting slave's identity from its store, and recovers its replicas. */
 import { bytesText } from '../../../common/text/amounts.ts';
 import { processMemory } from '../../../common/memory/io/process-memory.ts';
+import { scaledToMachine } from '../../../common/disk-space.ts';
 import { now, wallNow } from '../../../common/io/clock.ts';
 import type { SlaveConfig } from '../../../common/config/schema.ts';
 import type { Log } from '../../../common/io/log.ts';
@@ -22,6 +23,9 @@ import { quoted } from '../../../common/text/quoted.ts';
 /** An upper bound on the log records that a slave can write per millisecond. */
 const RECORDS_A_MS = 1_000;
 
+/** The log that is kept without `--log-keep`. */
+const LOG_KEEP_BYTES = 64 << 20;
+
 interface Start {
   /** Identifies this start of the process. */
   readonly nonce: string;
@@ -37,7 +41,8 @@ export async function readStore(
 ): Promise<{ readonly taken: Taken; readonly state: State }> {
   const taken = await takeIdentity(store, config, damage !== undefined);
   const { slave, store: id } = taken.identity;
-  const { logKeepBytes, backlogSizeBytes, copyRate, scrubIntervalMs } = config;
+  const logKeepBytes = config.logKeepBytes || scaledToMachine(LOG_KEEP_BYTES);
+  const { backlogSizeBytes, copyRate, scrubIntervalMs } = config;
   const backlogFiles = config.storage === 'memory' ? undefined : new BacklogOnDisk(config.dir, log);
   const recovered = (from: OrderedStore): State => {
     const state = init(

@@ -7,6 +7,12 @@
  *                                      ├─► the only server: refuse, since no replica could refill an empty store
  *                                      └─► otherwise: set the files aside, and join with an empty store
  */
+import { existsSync, statfsSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+
+import { DISK_BYTES_MIN, limitDiskTo, spaceOf } from '../../../common/disk-space.ts';
+import { bytesText } from '../../../common/text/amounts.ts';
+import { useSpareFilesIfFull } from '../../../storage/io/spare-files.ts';
 import { compact, isQuickToCompact, removeUnfinishedCopy } from '../../../storage/lmdb/io/compaction.ts';
 import type { DurableStore } from '../../../storage/io/durable-store.ts';
 import { finishSettingAside, isDamage, setAside } from '../../../storage/integrity/io/set-aside.ts';
@@ -49,6 +55,7 @@ export async function openOrReplace(options: SlaveOptions, opening: Opening): Pr
   const { config, log } = options;
   if (config.storage === 'memory') return open(options, opening);
   checkOneHistory(config.dir);
+  fitToDisk(config.dir);
   cleanUp(options);
   try {
     checkNotFailed(config.dir);
@@ -66,6 +73,27 @@ export async function openOrReplace(options: SlaveOptions, opening: Opening): Pr
   }
 }
 
+/** Scales the limits to the disk. A new store is refused on a disk that is too small ever to take a write. */
+function fitToDisk(dir: string): void {
+  const totalBytes = diskBytesAt(dir);
+  if (totalBytes < DISK_BYTES_MIN && !existsSync(join(dir, 'data.mdb')))
+    throw new Error(
+      `the disk of ${dir} has ${bytesText(totalBytes)}, and a server needs at least ${bytesText(DISK_BYTES_MIN)}: enlarge it, or choose another directory with --dir`,
+    );
+  limitDiskTo(totalBytes);
+}
+
+/** The directory need not exist yet. */
+function diskBytesAt(dir: string): number {
+  let existing = resolve(dir);
+  while (!existsSync(existing)) existing = dirname(existing);
+  try {
+    return spaceOf(statfsSync(existing)).totalBytes;
+  } catch (error) {
+    throw openingFailureOf(error, dir);
+  }
+}
+
 /** Cleans up what an earlier run has left unfinished. */
 function cleanUp({ config: { dir }, log }: SlaveOptions): void {
   try {
@@ -73,6 +101,7 @@ function cleanUp({ config: { dir }, log }: SlaveOptions): void {
     removeUnfinishedCopy(dir);
     removeEarlierBacklog(dir, log);
     removeCacheIfFull(dir);
+    useSpareFilesIfFull(dir);
   } catch (error) {
     throw openingFailureOf(error, dir);
   }

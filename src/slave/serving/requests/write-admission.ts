@@ -2,6 +2,7 @@
 import { fault, noGoodReplicas, refusalIn } from '../../../common/fault.ts';
 import { Failure } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
+import { totalLength } from '../../../common/util/slices.ts';
 import { oom, oomInExec } from '../../../redis/resp/errors.ts';
 import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
 import { TRYAGAIN } from '../../replication/history.ts';
@@ -29,7 +30,8 @@ export function admit(
   const permission = permissionFor(replica, request, host);
   if (isSettling(request))
     return permission instanceof Failure && refusalIn(permission.text) === undefined ? 'granted' : permission;
-  return permission === 'granted' ? admitByLimits(state, batch, replica, request) : permission;
+  const admission = permission === 'granted' ? admitByLimits(state, batch, replica, request) : permission;
+  return admission === 'granted' && !takesRoom(request, host) ? NOSPACE : admission;
 }
 
 function admitByLimits(
@@ -49,6 +51,18 @@ function admitByLimits(
   const growth = room === 'full' ? oom : permissionFor(replica, { at: request.at, grows: true }, host);
   batch.pendingEntry(replica).readView.refusalToGrow = typeof growth === 'string' ? undefined : growth;
   return 'granted';
+}
+
+/**
+ * Counts a write against the room on the disk, unless it does not fit. One large write, or many between two checks of
+ * the disk, could otherwise use up the reserve, and then not even a delete could be logged.
+ */
+function takesRoom({ args, grows }: Request, host: Host): boolean {
+  if (host.roomBytes === Infinity || !grows) return true;
+  const bytes = host.admittedBytes + totalLength(args);
+  if (bytes > host.roomBytes) return false;
+  host.admittedBytes = bytes;
+  return true;
 }
 
 /** A round that waited for room would keep its held keys from the eviction that it waits for (Y3). */

@@ -19,7 +19,7 @@ import { join } from 'node:path';
 
 import { open } from 'lmdb';
 
-import { spaceOf } from '../../../common/disk-space.ts';
+import { scaledToDisk, spaceOf } from '../../../common/disk-space.ts';
 import { bytesText } from '../../../common/text/amounts.ts';
 import { FullDisk } from '../../full-disk.ts';
 import { hasCheckMark, setCheckMark } from '../../integrity/check-mark.ts';
@@ -76,8 +76,8 @@ export async function compact(dir: string): Promise<string> {
   if (!isHalfUnused(size, tablesBytes))
     return `${DATA_FILE} is left as it is, since only ${bytesText(unusedBytes)} of ${bytesText(size)} are unused; flushed keys count until lazyfree_pending_objects is 0`;
   if (hasCheckMark(filesIn(dir))) throw new Error('its records must be checked first: restart it once more');
-  if (spaceOf(statfsSync(dir)).freeBytes < tablesBytes + SPARE_BYTES)
-    throw new Error(`the copy needs ${bytesText(tablesBytes + SPARE_BYTES)} of free space`);
+  if (spaceOf(statfsSync(dir)).freeBytes < tablesBytes + scaledToDisk(SPARE_BYTES))
+    throw new Error(`the copy needs ${bytesText(tablesBytes + scaledToDisk(SPARE_BYTES))} of free space`);
   // Opening the environment checks all pages, and keeps other processes out.
   const lmdb = new LmdbEnvironment(dir, new FullDisk(platformIn(dir)));
   try {

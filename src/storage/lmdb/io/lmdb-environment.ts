@@ -227,6 +227,12 @@ export class LmdbEnvironment {
     this.file.refresh();
   }
 
+  /** The oldest version that any thread or process reads; infinite if there is no reader. */
+  get oldestRead(): number {
+    const rows = this.#root.readerList().matchAll(/^\s*\d+\s+[\da-f]+\s+(\d+)\s*$/gm);
+    return Math.min(...Array.from(rows, ([, transaction]) => Number(transaction)));
+  }
+
   /** Writes a `data.mdb` without unused pages into another folder. */
   copyCompacted(folder: string): Promise<void> {
     return this.#root.backup(folder, true);

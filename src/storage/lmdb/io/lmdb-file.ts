@@ -6,7 +6,7 @@
  * version's pages, so no read transaction is needed, provided that `refresh` is called after every transaction.
  */
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 
 import { noteProgress } from '../../../common/progress.ts';
 import { roomFor } from '../../../common/util/short-copy.ts';
@@ -16,6 +16,10 @@ import { FileCheck, type OnRecord } from '../../integrity/file-check.ts';
 import type { CheckedFile } from '../lmdb.ts';
 import { damage, EMPTY_TREE, type Meta, META_PAGES, pagesOf, readMeta, type Tree } from '../meta.ts';
 import { TreeReader, type UnreadRecord, valueOf, type Version } from '../tree-reader.ts';
+import { type Extent, joinedExtents, takesHoles } from './holes.ts';
+
+/** The unit of `st_blocks`. */
+const BLOCK_BYTES = 512;
 
 export const TREE_NAMES = ['tables', 'data', 'meta'] as const;
 
@@ -36,6 +40,7 @@ export class LmdbFile implements CheckedFile {
   readonly #path: string;
   readonly fd: number;
   #current: Current;
+  #hasHoles: boolean | undefined;
   #freeList: { readonly transaction: number; readonly checksum: number } | undefined;
 
   /**
@@ -72,7 +77,7 @@ export class LmdbFile implements CheckedFile {
 
   /**
    * The size of the pages that the last finished transaction left unused. Those that a running one has appended count
-   * too, since its data is still accounted for as waiting to be written.
+   * too, since its data is still accounted for as waiting to be written. Holes do not count: they are free on the disk.
    */
   get reusableBytes(): number {
     const { trees, meta } = this.#current;
@@ -80,8 +85,26 @@ export class LmdbFile implements CheckedFile {
       (sum, tree) => sum + pagesOf(tree),
       META_PAGES,
     );
-    const bytes = Math.max((meta.lastPage + 1) * meta.pageSize, fstatSync(this.fd).size);
-    return Math.max(0, bytes - used * meta.pageSize);
+    const { size, blocks } = fstatSync(this.fd);
+    const bytes = Math.max((meta.lastPage + 1) * meta.pageSize, size);
+    this.#hasHoles ??= takesHoles(dirname(this.#path));
+    return Math.max(0, Math.min(bytes, this.#hasHoles ? blocks * BLOCK_BYTES : bytes) - used * meta.pageSize);
+  }
+
+  /**
+   * The parts of the file that a transaction could overwrite while nobody reads a version before `oldest`, in order.
+   * All pages are checked first, so that a damaged free list never costs a record.
+   */
+  unusedExtents(oldest: number): readonly Extent[] {
+    const { meta, fileBytes } = this.#current;
+    this.checkTables(this.checkRoots(), () => undefined);
+    const runs = new FileCheck(this.#current, fileBytes).freedBefore(Math.min(oldest, meta.transaction));
+    const tail = { from: (meta.lastPage + 1) * meta.pageSize, to: fileBytes };
+    const freed = runs.map(({ number, pages }) => ({
+      from: number * meta.pageSize,
+      to: (number + pages) * meta.pageSize,
+    }));
+    return joinedExtents([...freed, tail]);
   }
 
   /** To be called after each transaction, before the next one begins. */

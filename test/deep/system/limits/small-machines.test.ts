@@ -1,44 +1,129 @@
-/** No input ends a server on a small machine. `npm run nemesis -- memory` sends more series, with any seed. */
+/** A ring on a small disk, a server in the least memory, and counts that only the memory bounds. */
+import { mkdtempSync, readFileSync, rmSync, statfsSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
 import { expect } from 'chai';
+import { Redis } from 'ioredis';
 
-import { MemoryTrial, seriesOf, type Setup } from '../../../nemesis/memory/trial.ts';
-import { NODE_24 } from '../../../support/processes/node-24.ts';
-import { inTurn, withSeeds } from '../../../support/seeds.ts';
+import { spaceOf } from '../../../../src/common/disk-space.ts';
+import { anonymousBytesIn } from '../../../../src/common/io/resources.ts';
+import { ClusterProcesses, HOST } from '../../../support/processes/cluster-processes.ts';
+import { filled, FILLING_VALUE, isTaken } from '../../../support/processes/filling.ts';
+import { type PiazzaServer, piazzaServers } from '../../../support/processes/piazza-servers.ts';
+import { until } from '../../../support/processes/program.ts';
+import { SmallDisk } from '../../../support/processes/small-disk.ts';
+import { smallMachine } from '../../../support/processes/small-machine.ts';
 
-const ALONE = { machines: 1, clients: 1, hasFullIndexes: false };
+const MIB = 1 << 20;
 
-/** Sends one series each of one in `parts` of the families. */
-function survives(setup: Setup, parts: number, only?: RegExp): Mocha.AsyncFunc {
-  return async function () {
-    const trial = new MemoryTrial(setup);
-    const outcomes = new Set<string>();
-    try {
-      const all = seriesOf(trial.random, { series: 1, commands: 2, only });
-      for (const series of inTurn(setup.seed, all, parts)) {
-        const result = await trial.run(series);
-        expect(result.failure, result.title).to.equal(undefined);
-        for (const outcome of result.outcomes) outcomes.add(outcome);
-      }
-    } finally {
-      await trial.stop();
+describe('a ring on a disk of 100 MiB', () => {
+  let dir: string;
+  let disk: SmallDisk;
+  let cluster: ClusterProcesses;
+  let redis: Redis;
+
+  beforeEach(async function () {
+    dir = mkdtempSync(join(tmpdir(), 'piazza-disk-'));
+    disk = SmallDisk.mount(join(dir, 'data'), 100) ?? this.skip();
+    cluster = await ClusterProcesses.start({ slaves: 3, dir: disk.dir });
+    redis = new Redis(cluster.ports.port, HOST).on('error', () => undefined);
+  });
+
+  afterEach(async () => {
+    redis?.disconnect();
+    await cluster?.end();
+    disk?.unmount();
+    rmSync(dir, { recursive: true, force: true });
+  });
+
+  it('takes writes until it is full, and again when it is emptied', async () => {
+    expect((await filled(redis, 'old')).length * FILLING_VALUE.length).to.be.above(10 * MIB);
+    await redis.flushall();
+    await until('the space is back', () => spaceOf(statfsSync(disk.dir)).freeBytes > 60 * MIB);
+    await until('a write is taken', () => isTaken(redis, 'new'));
+  });
+
+  it('starts when another program has filled it, and serves reads', async () => {
+    await redis.set('a', '1');
+    await cluster.killAll();
+    disk.fill();
+    await Promise.all([cluster.startCoordination(), ...cluster.ids.map((id) => cluster.startSlave(id))]);
+    await until('it is read', async () => (await redis.get('a').catch(String)) === '1');
+  });
+});
+
+describe('piazza-server in 192 MiB', () => {
+  let server: PiazzaServer;
+  let redis: Redis | undefined;
+
+  afterEach(async () => {
+    redis?.disconnect();
+    await server.remove();
+  });
+
+  it('stays within them while a cache of 134 MiB is filled', async () => {
+    [server] = piazzaServers(1, ['--maxmemory', '134mb', '--maxmemory-policy', 'allkeys-lru']) as [
+      PiazzaServer,
+    ];
+    server.prefix = smallMachine(192);
+    await server.start();
+    const client = (redis = new Redis(server.port, server.host));
+    const value = Buffer.alloc(2_000, 'v');
+    let peakBytes = 0;
+    for (let from = 0; from < 80_000; from += 200) {
+      await Promise.all(Array.from({ length: 200 }, (_, at) => client.set(`k${from + at}`, value)));
+      const status = readFileSync(`/proc/${server.program.pid}/status`, 'latin1');
+      peakBytes = Math.max(peakBytes, anonymousBytesIn(status) ?? Infinity);
     }
-    expect([...outcomes]).to.include.members(['served', 'refused']);
-  };
-}
+    expect(peakBytes).to.be.below(192 * MIB);
+  });
+});
 
-describe('servers on small machines survive', () => {
-  withSeeds('small machines', (seed) => {
-    it('the families of commands in turn, with 512 MiB', survives({ ...ALONE, seed, mib: 512 }, 3));
+describe('counts that Redis does not limit', () => {
+  let cluster: ClusterProcesses;
+  let redis: Redis;
 
-    // Its heap is laid out differently.
-    const hasNode24 = NODE_24 !== undefined;
-    (hasNode24 ? it : it.skip)(
-      `several clients beside full indexes, with 1 GiB and Node.js 24${hasNode24 ? '' : ' (NODE_24 is not set)'}`,
-      survives(
-        { seed, mib: 1_024, machines: 1, clients: 3, hasFullIndexes: true, node: NODE_24 },
-        1,
-        /^scripts that allocate|^large JSON documents: numbers|GET of 100 kB$/,
-      ),
+  const numbers = (count: number): string[] => Array.from({ length: count }, (_, number) => `${number}`);
+
+  before(async () => {
+    cluster = await ClusterProcesses.start({ slaves: 2 });
+    redis = new Redis(cluster.ports.port, HOST);
+  });
+
+  after(async () => {
+    redis.disconnect();
+    await cluster.end();
+  });
+
+  it('are the channels of a connection', async () => {
+    const listener = redis.duplicate();
+    const heard: string[] = [];
+    listener.on('message', (channel: string) => heard.push(channel));
+    const channels = numbers(100_000).map((number) => `__keyspace@0__:item${number}`);
+    for (let from = 0; from < channels.length; from += 10_000)
+      await listener.subscribe(...channels.slice(from, from + 10_000));
+    await redis.set('item99999', 'x');
+    await until('the event comes', () => heard.length > 0).finally(() => listener.disconnect());
+    expect(heard).to.deep.equal([channels.at(-1)]);
+  });
+
+  it('are the new entries that XREADGROUP gives', async () => {
+    for (let round = 0; round < 15; round += 1)
+      await redis.eval("for n = 1, 10000 do redis.call('XADD', KEYS[1], '*', 'f', n) end", 1, 'ev');
+    await redis.xgroup('CREATE', 'ev', 'g', '0');
+    expect(await redis.xreadgroup('GROUP', 'g', 'a', 'STREAMS', 'ev', '>')).to.have.nested.property(
+      '[0][1].length',
+      150_000,
     );
+  });
+
+  it('are the keys that CLUSTER GETKEYSINSLOT lists', async () => {
+    for (let round = 0; round < 11; round += 1)
+      await redis.mset(numbers(10_000).flatMap((number) => [`{t}${round}.${number}`, '']));
+    const slave = new Redis(cluster.location('s1').port, HOST);
+    const slot = await slave.cluster('KEYSLOT', 't');
+    const keys = await slave.cluster('GETKEYSINSLOT', slot, 200_000).finally(() => slave.disconnect());
+    expect(keys).to.have.length(110_000);
   });
 });

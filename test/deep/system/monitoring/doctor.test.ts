@@ -115,7 +115,7 @@ describe('the doctor', function () {
     for (const distance of [0, 10_000, 10_001])
       await drop(`-p tcp --syn -d ${c.host} --dport ${c.port + distance}`);
     withClock('b', 60);
-    disks[2].fill(100);
+    disks[2].fill(250);
     await run('redis-cli', ...first(), 'cf.count', 'filter', 'item');
     await run('redis-cli', ...first(), '-r', '100', 'lpush', 'a', '1');
     const slowly = changingFlushes([join(b.dir, 'piazza-server/slave')], 'delay_enter=250000');

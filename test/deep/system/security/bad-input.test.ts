@@ -209,7 +209,7 @@ describe('bad input', function () {
     let redis: Redis | undefined;
 
     beforeEach(function () {
-      // Twice what a slave keeps free, for two slaves' files and something that fills the rest.
+      // Its reserve is 50 MiB.
       disk = SmallDisk.mount(join(dir, 'disk'), 400);
       if (disk === undefined) this.skip();
     });
@@ -230,7 +230,7 @@ describe('bad input', function () {
         small?.reach(`${wanted} on space`, ({ slaves }) => slaves.every(({ space }) => space === wanted));
       await spaceIs('ok');
 
-      disk?.fill(280);
+      disk?.fill(350);
       await spaceIs('low');
       expect(await redis.set('new', 'value').catch(String)).to.match(/NOSPACE .*disk space/);
       expect(await redis.get('new')).to.equal(null);

@@ -1,4 +1,4 @@
-/** The cluster's own data fills the disk. The store's file never shrinks, and yet deleting keys makes room. */
+/** The cluster's own data fills the disk. The store's file stays as large, and yet deleting keys makes room. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,12 +7,11 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import { ClusterProcesses, HOST } from '../../../support/processes/cluster-processes.ts';
+import { filled, FILLING_VALUE, isTaken } from '../../../support/processes/filling.ts';
 import { until } from '../../../support/processes/program.ts';
 import { SmallDisk } from '../../../support/processes/small-disk.ts';
 
 const DISK_MIB = 400;
-const VALUE = Buffer.alloc(20_000, 'v');
-const AT_ONCE = 50;
 
 describe('a disk that the data has filled', function () {
   let dir: string;
@@ -39,27 +38,6 @@ describe('a disk that the data has filled', function () {
     await until('a write is taken', () => isTaken(client, 'first'));
     const more = await filled(client, 'new');
     expect(more.length, 'most of the space is used again').to.be.above(names.length / 4);
-    expect(await client.getBuffer('old:1')).to.deep.equal(VALUE);
+    expect(await client.getBuffer('old:1')).to.deep.equal(FILLING_VALUE);
   });
 });
-
-/** Writes until that is refused. Returns the keys. */
-async function filled(redis: Redis, prefix: string): Promise<readonly string[]> {
-  const written: string[] = [];
-  for (;;) {
-    const names = Array.from({ length: AT_ONCE }, (_, index) => `${prefix}:${written.length + index}`);
-    const taken = await Promise.all(names.map((name) => isTaken(redis, name)));
-    if (taken.includes(false)) return written;
-    written.push(...names);
-  }
-}
-
-async function isTaken(redis: Redis, name: string): Promise<boolean> {
-  try {
-    await redis.set(name, VALUE);
-    return true;
-  } catch (error) {
-    if (error instanceof Error && error.message.startsWith('NOSPACE')) return false;
-    throw error;
-  }
-}

@@ -116,6 +116,15 @@ describe('a write', () => {
     expect(a.replies.get(request.ticket)).to.equal('1');
   });
 
+  it('is refused if the disk has no room for it beside the writes since the last check', () => {
+    const a = alone();
+    const set = (length: number): unknown => a.run(`SET ${K1} ${'x'.repeat(length)}`);
+    a.feed({ kind: 'space', isLow: false, roomBytes: 1_000 });
+    expect([set(2_000), set(600), set(600), set(10)]).to.deep.equal(['NOSPACE', 'OK', 'NOSPACE', 'OK']);
+    a.feed({ kind: 'space', isLow: false, roomBytes: 1_000 });
+    expect(set(600)).to.equal('OK');
+  });
+
   it('is given up when its time is over: uncertain, since it was logged (W2)', () => {
     const [a] = pair();
     const [logged = 0, unlogged = 0] = a.ask(`SET ${K1} x`, `SETNX ${K1} y`);
