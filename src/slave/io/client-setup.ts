@@ -4,6 +4,8 @@ import type { Directed } from '../../redis/acl/accounts.ts';
 import type { SlaveConfig } from '../../common/config/schema.ts';
 import { clientsMax } from '../../redis/frontend/connections/io/open-files.ts';
 import { accountsOf } from '../../redis/acl/io/accounts.ts';
+import { refusalOfExposure } from '../../redis/acl/exposure.ts';
+import { usersFrom } from '../../redis/acl/users.ts';
 import { clientTlsOf } from '../../redis/frontend/connections/io/client-tls.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { FromSlave } from '../../common/message/control.ts';
@@ -65,6 +67,10 @@ export function clientServerOf(
     sentinelNames: config.sentinelName,
     scripts: state.config.scripts,
     dataset: new DatasetState(),
+    checkUsers: (lines) => {
+      const refusal = refusalOfExposure(config, usersFrom(lines));
+      if (refusal !== undefined) ending.fail(refusal);
+    },
     accounts: accountsOf(config, secret, (who) => tell({ kind: 'login-refused', who })),
   });
 }
