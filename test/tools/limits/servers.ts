@@ -16,7 +16,7 @@ export const connectionLimits: Limits = () => {
     [
       'The connections of a server',
       count(limits.connectionsMax),
-      'new ones are refused; `maxclients` changes the limit at `piazza-server`, and a low `ulimit -n` lowers it',
+      'new ones are refused; `maxclients` changes the limit, and a low `ulimit -n` lowers it',
     ],
     [
       'The unfinished commands, open transactions and subscriptions of all clients',

@@ -13,7 +13,7 @@ export const connection: readonly Row[] = [
   command('connection', 'auth', 'Authenticate the connection'),
   command('connection', 'client', 'Commands about connections', {
     remark:
-      'covers [all machines](clients.md#clients-of-several-machines), but in a ring one server. `PAUSE` never holds an `UNPAUSE`. See [client-side caching](caching.md#client-side-caching)',
+      'at a gateway, covers [all servers](clients.md#clients-of-several-machines). `PAUSE` never holds an `UNPAUSE`. See [client-side caching](caching.md#client-side-caching)',
     subcommands: {
       id: 'The client ID of this connection',
       getname: 'The name that this connection was given',
