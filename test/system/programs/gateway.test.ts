@@ -122,6 +122,7 @@ function viewOf(owners: readonly FakeSlave[], count: number, dead: readonly Fake
     host: '127.0.0.1',
     port: slave.port,
     peerPort: 1,
+    readPort: 2,
     pid: 1,
     stage: dead.includes(slave) ? 'dead' : 'alive',
   }));
@@ -156,7 +157,6 @@ describe('gateway, over sockets', () => {
       name: { id: 'c'.repeat(32), start: 1 },
       host: '127.0.0.1',
       port: 0,
-      peerPort: 1,
       settings: settingsNow(),
       readFrom: 'owner',
       // Fake slaves conduct no rounds.
