@@ -36,6 +36,9 @@ export const READ: readonly string[] = ['read'];
 /** A pseudo-event: the key was changed by an entry of an earlier owner, which alone knows the real events (M12). */
 export const INHERITED: readonly string[] = ['inherited'];
 
+/** A pseudo-event: the key was modified in a way that has no keyspace event, as by XACK. */
+export const MODIFIED = 'modified';
+
 /** Stands for keyspace events that will never be reported, although their writes may take effect (M12). */
 export const LOST_EVENTS: KeyChange = { key: keyOf(EMPTY), events: ['lost'] };
 
@@ -45,8 +48,8 @@ export const isLoss = ({ events: [event] }: KeyChange): boolean => event === LOS
 export const isReport = ({ events: [event] }: KeyChange): boolean =>
   event === RAN[0] || event === READ[0] || event === WAITS[0];
 
-/** The events that Redis does not count as modifications: changes of consumer groups, and reports of reads and losses. */
-const NO_WRITES = /^(?:xgroup-|xsetid$|keymiss$|ran$|read$|waits$|lost$)/;
+/** The events that are no modifications: reports of reads and losses. */
+const NO_WRITES = /^(?:keymiss|ran|read|waits|lost)$/;
 
 /** Whether caches must drop the key. */
 export const isModification = ({ events }: KeyChange): boolean =>

@@ -26,6 +26,7 @@ function settled(name: string, reply: Answer): Answer {
   // It repeats the key, and in Piazza only as far as that is UTF-8.
   if (typeof reply === 'string' && reply.startsWith('-NOGROUP ')) return '-NOGROUP';
   if (/^B?Z/.test(name)) return withPlainScores(reply);
+  if (name === 'XINFO') return withoutLags(reply);
   const width = UNORDERED[name];
   if (width === undefined || typeof reply === 'string') return reply;
   const { sign, items } = reply;
@@ -46,6 +47,13 @@ function withPlainScores(reply: Answer): Answer {
     /^[$,](?:-0|-?\d+\.\d+(?:e[-+]\d+)?|-?\d{19,})$/.test(reply) &&
     (reply.length > 16 || reply.endsWith('-0'));
   return isLoose ? `${reply.charAt(0)}${Number(reply.slice(1))}` : reply;
+}
+
+/** Valkey 9.1.0 counts trimmed entries in a group's lag. `stream-oracle.test.ts` compares lags with those of Redis 8. */
+function withoutLags(reply: Answer): Answer {
+  if (typeof reply === 'string') return reply;
+  const { sign, items } = reply;
+  return { sign, items: items.map((item, at) => (items[at - 1] === '$lag' ? '' : withoutLags(item))) };
 }
 
 function partingOf(ours: Answer | undefined, theirs: Answer | undefined): string | undefined {

@@ -4,6 +4,8 @@ import { expect } from 'chai';
 import { REPLICATIONS } from '../../src/common/replication.ts';
 import { OneRedis } from './one-redis.ts';
 
+const DELIVERED = 'XADD w 1-1 f v, XGROUP CREATE w g 0, XREADGROUP GROUP g ann STREAMS w >';
+
 /** What is there before the WATCH of `w`, what another client does then, and whether the transaction runs. */
 const CASES: readonly (readonly [before: string, between: string, runs: boolean])[] = [
   ['', 'SET w 1, DEL w', false],
@@ -22,7 +24,11 @@ const CASES: readonly (readonly [before: string, between: string, runs: boolean]
   ['SET w 1 PX 1', '', true],
   ['SET other 1', 'DEL w, FLUSHALL, SWAPDB 0 1', true],
   ['SET w 1', 'SELECT 1, SET w 2, SWAPDB 1 2, FLUSHDB', true],
-  ['XADD w 1-1 f v', 'XGROUP CREATE w g 0, XREADGROUP GROUP g ann STREAMS w >, XACK w g 1-1', true],
+  ['XADD w 1-1 f v', 'XGROUP CREATE w g 0', false],
+  ['XADD w 1-1 f v', 'XSETID w 2-2', false],
+  [DELIVERED, 'XACK w g 1-1', false],
+  [DELIVERED, 'XREADGROUP GROUP g ann STREAMS w 0', false],
+  [DELIVERED, 'XACK w g 2-2, XREADGROUP GROUP g ann STREAMS w >, XGROUP CREATECONSUMER w g ann', true],
 ];
 
 const linesOf = (text: string): readonly string[] => (text === '' ? [] : text.split(', '));

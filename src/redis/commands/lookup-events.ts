@@ -77,7 +77,6 @@ function withNew(writeSet: WriteSet, changes: readonly KeyChange[]): readonly Ke
   const all: KeyChange[] = [];
   const made = new KeyMap<true>();
   for (const change of changes) {
-    if (change.events[0] === NEW[0]) made.set(change.key, true);
     const isReplaced = change.events.some((event) => REPLACING.test(event));
     if (
       !made.has(change.key) &&

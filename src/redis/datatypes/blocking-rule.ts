@@ -7,6 +7,7 @@
  * whenever one of its keys may be ready (`slave/serving/blocking`). For keys of several partitions, each owner
  * wakes the client instead, and its gateway runs the command (`frontend/blocking/spanning-wait.ts`).
  */
+import { MODIFIED } from '../../common/key-change.ts';
 import type { Key } from '../../common/ids.ts';
 import type { Failure, Reply } from '../../common/reply.ts';
 
@@ -54,7 +55,7 @@ const ADDS_NOTHING: ReadonlySet<string> = new Set(
 );
 
 export const mayAddElements = (events: readonly string[]): boolean =>
-  !events.every((event) => ADDS_NOTHING.has(event));
+  !events.every((event) => event === MODIFIED || ADDS_NOTHING.has(event));
 
 /**
  * The result of one attempt to run the command at the key's owner (primary). `answer`: an element, or an error for the

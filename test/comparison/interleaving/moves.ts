@@ -22,7 +22,10 @@ const SCRIPTS = [
 
 export class Moves {
   readonly #dice: Dice;
-  /** SWAPDB empties the caches of clients, which Valkey leaves stale. So a seed has either that or tracking. */
+  /**
+   * Valkey 9.1.0 leaves the caches of clients stale after SWAPDB and after changes of a group, and WATCH misses the
+   * latter. So a seed has either swaps and groups, or tracking and a watched stream.
+   */
   readonly #swaps: boolean;
   #values = 0;
 
@@ -43,7 +46,7 @@ export class Moves {
       () => [this.#blocking()],
       () => [this.#write(), this.#blocking()],
       () => this.#thereAndBack(),
-      () => [`WATCH ${dice.pick(ALL)} ${dice.pick(STRINGS)}`],
+      () => [`WATCH ${dice.pick(ALL.filter((key) => !this.#swaps || key !== 'x1'))} ${dice.pick(STRINGS)}`],
       () => ['MULTI', ...this.#some(), dice.oneIn(8) ? 'DISCARD' : 'EXEC'],
       () => ['MULTI', this.#write(), 'EXEC'],
       () => this.#listening(),
@@ -88,7 +91,7 @@ export class Moves {
       `DEL ${dice.pick(ALL)}`,
       `RENAME ${list} ${dice.pick(LISTS)}`,
       `XADD x1 ${(this.#values += 1)}-1 f v`,
-      'XGROUP CREATE x1 g $ MKSTREAM',
+      this.#swaps ? 'XGROUP CREATE x1 g $ MKSTREAM' : 'XTRIM x1 MAXLEN 1',
       `HSET h1 f${dice.below(20)} ${dice.below(2)}`,
       `SADD set1 ${dice.below(40)}`,
       `PUBLISH ${dice.pick(CHANNELS)} ${this.#value()}`,
@@ -122,7 +125,9 @@ export class Moves {
       `BZPOPMIN ${SORTED.join(' ')} 0`,
       `BZMPOP 0 1 ${dice.pick(SORTED)} MAX`,
       'XREAD BLOCK 0 STREAMS x1 $',
-      `XREADGROUP GROUP g c${dice.below(2)} BLOCK 0 STREAMS x1 >`,
+      this.#swaps
+        ? `XREADGROUP GROUP g c${dice.below(2)} BLOCK 0 STREAMS x1 >`
+        : 'XREAD BLOCK 0 STREAMS x1 $',
     ]);
   }
 

@@ -72,10 +72,13 @@ const CONVERSATIONS: Readonly<Record<string, string>> = {
     A → [invalidate null]
     B FLUSHDB → OK
     A → [invalidate null]`,
-  'tell nothing of a consumer group': `
-    A XADD s 1 f v; CLIENT TRACKING ON; XLEN s → 1-0 OK 1
-    B XGROUP CREATE s g 0; XREADGROUP GROUP g c STREAMS s >; XACK s g 1 → OK [[s [[1-0 [f v]]]]] 1
-    A →`,
+  'tell of a change of a consumer group, and not of a consumer that gets nothing': `
+    B XADD s 1 f v; XGROUP CREATE s g 0; XREADGROUP GROUP g c STREAMS s > → 1-0 OK [[s [[1-0 [f v]]]]]
+    A CLIENT TRACKING ON; XLEN s → OK 1
+    B XREADGROUP GROUP g c STREAMS s 1; XACK s g 2 → [[s []]] 0
+    A →
+    B XACK s g 1 → 1
+    A → [invalidate [s]]`,
 };
 
 describe('clients that hear of changes', () => {

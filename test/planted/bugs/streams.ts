@@ -80,13 +80,13 @@ export const streams: readonly Bug[] = [
   {
     name: 'consumers-wake-each-other',
     rule: 'X7',
-    leavesOut: 'A change without an event wakes consumers, too.',
+    leavesOut: 'A change without a keyspace event wakes consumers, too.',
     test: `${TESTS}/blocking.test.ts`,
     edits: [
       {
         file: `${SOURCES}/blocking.ts`,
-        find: '!events.every(',
-        replace: 'events.length === 0 || !events.every(',
+        find: 'event === MODIFIED || ',
+        replace: '',
       },
     ],
   },

@@ -10,7 +10,12 @@ export const streamKeys = ['x1', 'x2'].map((name) => Buffer.from(name));
 const ODD_IDS =
   '0 0-0 - + $ > x 1- -1 1-2-3 (0 (- (+ 01-+2 0-* 1-1-* 18446744073709551616 (18446744073709551615-18446744073709551615';
 
-/** Of the arguments between bars, one is taken, and one that ends with `?` only sometimes. `_` joins arguments that come together. */
+/**
+ * Of the arguments between bars, one is taken, and one that ends with `?` only sometimes. `_` joins arguments that come together.
+ *
+ * In Valkey 9.1, a group can have read more entries than were added. So no count of read entries is above 0 here, and that of
+ * added entries only rises.
+ */
 const FORMS = {
   xadd: [
     'KEY NEW f|g 1|v',
@@ -23,7 +28,7 @@ const FORMS = {
   xrange: ['KEY -|ID|(ID +|ID|(ID count_COUNT?'],
   xrevrange: ['KEY +|ID|(ID -|ID|(ID count_COUNT?'],
   xdel: ['KEY ID ID?'],
-  xsetid: ['KEY NEW|ID ENTRIESADDED_3|ENTRIESADDED_500|ENTRIESADDED_-1? MAXDELETEDID_ID?'],
+  xsetid: ['KEY NEW|ID ENTRIESADDED_MORE|ENTRIESADDED_MORE|ENTRIESADDED_-1? MAXDELETEDID_ID?'],
   xread: [
     'count_COUNT? STREAMS KEY ID|$|+',
     'STREAMS KEY KEY ID ID|+',
@@ -43,9 +48,9 @@ const FORMS = {
   ],
   xautoclaim: ['KEY GROUP CONSUMER 0|0|99999999 0|-|ID|(ID count_COUNT? JUSTID?'],
   xgroup: [
-    'CREATE KEY GROUP 0|$|ID MKSTREAM? ENTRIESREAD_COUNT?',
+    'CREATE KEY GROUP 0|$|ID MKSTREAM? ENTRIESREAD_NONE?',
     'create KEY GROUP 0 MKSTREAM',
-    'SETID KEY GROUP 0|$|ID ENTRIESREAD_COUNT|MKSTREAM?',
+    'SETID KEY GROUP 0|$|ID ENTRIESREAD_NONE|MKSTREAM?',
     'CREATECONSUMER|DELCONSUMER KEY GROUP CONSUMER',
     'DESTROY|CREATECONSUMER KEY GROUP',
   ],
@@ -69,6 +74,16 @@ export const REDIS_8_FORMS = {
   xack: FORMS.xack,
   xpending: FORMS.xpending,
   xrange: ['KEY - +'],
+};
+
+/** The counts and lags of groups, which Valkey 9.1.0 has wrong after trimming and with too high a count. */
+export const LAG_FORMS = {
+  xadd: ['KEY NEW f v'],
+  xtrim: ['KEY MAXLEN_0|MAXLEN_3|MINID_ID'],
+  xdel: FORMS.xdel,
+  xgroup: ['CREATE|SETID KEY GROUP $ ENTRIESREAD_COUNT?', 'CREATE|SETID KEY GROUP 0|ID ENTRIESREAD_NONE?'],
+  xreadgroup: ['group GROUP CONSUMER count 1|2 STREAMS KEY >'],
+  xinfo: FORMS.xinfo,
 };
 
 /** XNACK of Redis 8.8, and what meets the ids that it gives back. */
@@ -119,6 +134,8 @@ export function streamMakers(
     GROUP: () => oneOf('g g g g\0h streams'),
     CONSUMER: () => oneOf('ann ann bob \0 streams'),
     COUNT: () => oneOf('1 2 2 3 100 0 -1 x'),
+    NONE: () => oneOf('0 0 0 -1 -2 x'),
+    MORE: () => `${500 + 2 * top}`,
     POLICY: () => oneOf('KEEPREF delref DELREF ACKED ACKED'),
   };
   const argsOf = (name: string, form: string): Args => {

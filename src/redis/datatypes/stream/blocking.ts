@@ -5,6 +5,7 @@
  * entries, so they wait in a queue.
  */
 import { noteWork } from '../../../common/memory/drawing.ts';
+import { MODIFIED } from '../../../common/key-change.ts';
 import { Failure, isList, type Reply } from '../../../common/reply.ts';
 import { type BlockingRule, mayAddElements } from '../blocking-rule.ts';
 import { argument } from '../../keyspace/data.ts';
@@ -85,8 +86,8 @@ export const groupBlocking: BlockingRule = {
   part,
   endsWithKey: true,
   wakes: 'first',
-  // Reading, claiming and acknowledging have no event and wake nobody, or consumers would keep waking each other.
-  isWokenBy: (events) => !events.every((event) => WAKES_NO_CONSUMER.has(event)),
+  // Reading, claiming and acknowledging wake nobody, or consumers would keep waking each other.
+  isWokenBy: (events) => !events.every((event) => event === MODIFIED || WAKES_NO_CONSUMER.has(event)),
   queue(args) {
     const options = readOptionsOf(args);
     // Consumers with CLAIM get their own queue, because they can find entries when the others find none.

@@ -2,6 +2,8 @@
  * XCLAIM and XAUTOCLAIM: a consumer takes over pending entries. An id whose entry was deleted is removed from the
  * pending list.
  */
+import { key } from '../../../common/ids.ts';
+import { MODIFIED } from '../../../common/key-change.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { echoing, textOf } from '../../resp/errors.ts';
 import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
@@ -78,8 +80,10 @@ class Claims {
     }
   }
 
-  end(key: Buffer, writeSet: WriteSet): void {
-    noteVisit(this.#group, { key, consumer: this.#consumer, isActive: this.claimed.length > 0 }, writeSet);
+  end(name: Buffer, writeSet: WriteSet): void {
+    const isActive = this.claimed.length > 0;
+    noteVisit(this.#group, { key: name, consumer: this.#consumer, isActive }, writeSet);
+    if (isActive || this.deleted.length > 0) writeSet.tell(key(name), [MODIFIED]);
   }
 
   #isDue(delivery: Delivery | undefined, now: number): boolean {
@@ -142,7 +146,10 @@ const xclaim: Write = (args, writeSet) => {
   const claim = claimOf(args, writeSet);
   if (claim instanceof Failure) return claim;
   const { position } = group;
-  if (isBelow(position.lastId, claim.lastId)) group.setPosition({ ...position, lastId: claim.lastId });
+  if (isBelow(position.lastId, claim.lastId)) {
+    group.setPosition({ ...position, lastId: claim.lastId });
+    writeSet.tell(key(argument(args, 1)), [MODIFIED]);
+  }
   const claims = new Claims(stream, group, argument(args, 3), claim.terms);
   for (const id of claim.ids) claims.claim(id, nowOf(writeSet));
   claims.end(argument(args, 1), writeSet);

@@ -1,5 +1,6 @@
 /** The commands that acknowledge or delete entries by their ids. */
 import { key } from '../../../common/ids.ts';
+import { MODIFIED } from '../../../common/key-change.ts';
 import { Failure } from '../../../common/reply.ts';
 import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
 import { type Row, write } from '../row.ts';
@@ -61,7 +62,8 @@ const needs = (group: Group, id: Id): boolean =>
 function deleterOf(stream: Stream, policy: Policy): (id: Id) => number {
   const groups = policy === 'keepref' ? [] : stream.groups;
   return (id) => {
-    if (policy === 'acked' && groups.some((group) => needs(group, id))) return KEPT;
+    if (policy === 'acked' && groups.some((group) => needs(group, id)))
+      return stream.has(id) ? KEPT : MISSING;
     if (policy === 'delref') for (const group of groups) group.acknowledge(id);
     return stream.delete(id) ? DELETED : MISSING;
   };
@@ -90,9 +92,9 @@ const deleteBy =
 
 export const deletingCommands: readonly Row[] = [
   write('xdel', xdel, 'Delete entries of a stream', { event: 'xdel' }),
-  write('xack', xack, 'Acknowledge entries for a group', { event: [] }),
+  write('xack', xack, 'Acknowledge entries for a group', { event: MODIFIED }),
   write('xdelex', deleteBy(false), 'Delete entries, with a policy for their references in consumer groups', {
-    event: [],
+    event: MODIFIED,
   }),
-  write('xackdel', deleteBy(true), 'Acknowledge entries for a group, and delete them', { event: [] }),
+  write('xackdel', deleteBy(true), 'Acknowledge entries for a group, and delete them', { event: MODIFIED }),
 ];

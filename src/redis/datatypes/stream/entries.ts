@@ -27,6 +27,7 @@ import {
   parseId,
   parseStart,
 } from './id.ts';
+import { plausible } from './lag.ts';
 import { encodeFields } from './layout.ts';
 import { createWithDefaults, streamAt } from './opening.ts';
 import { type Idempotence, messageNameOf, takeIdempotence } from './producer-commands.ts';
@@ -226,6 +227,8 @@ function setHead(stream: Stream, { lastId, entriesAdded, maxDeletedId }: NewHead
     maxDeletedId: maxDeletedId.equals(ID_MIN) ? head.maxDeletedId : maxDeletedId,
     removed: entriesAdded === undefined ? head.removed : entriesAdded - BigInt(size),
   });
+  if (entriesAdded !== undefined)
+    for (const group of stream.groups) group.setPosition(plausible(stream.summary, group.position));
   return undefined;
 }
 

@@ -1,5 +1,4 @@
 /** XGROUP: creates and deletes consumer groups and their consumers, and sets a group's last delivered id. */
-import { key } from '../../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { notAnInteger } from '../../resp/errors.ts';
 import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
@@ -10,6 +9,7 @@ import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { badSubcommand, checkName, noGroup } from './replies.ts';
 import { Group } from './group.ts';
 import { isSign, parseBound, parseId } from './id.ts';
+import { plausible } from './lag.ts';
 import { NEVER_ACTIVE, UNKNOWN } from './layout.ts';
 import { createWithDefaults, nowOf, streamAt } from './opening.ts';
 import type { Stream } from './stream.ts';
@@ -59,11 +59,10 @@ const createGroup: Write = (args, writeSet) => {
   if (lastId instanceof Failure) return lastId;
   const failure = stream.group(name) === undefined ? checkName(name) : busyGroup;
   if (failure !== undefined) return failure;
-  // Creating a group does not count as a write for WATCH and client-side caches, but creating the stream does.
-  if (!stream.exists)
-    for (const event of ['new', 'xgroup-create']) writeSet.tell(key(argument(args, 2)), [event]);
   createWithDefaults(stream, writeSet);
-  new Group(stream.rows, name).setPosition({ lastId, entriesRead: options.entriesRead });
+  new Group(stream.rows, name).setPosition(
+    plausible(stream.summary, { lastId, entriesRead: options.entriesRead }),
+  );
   return OK;
 };
 
@@ -81,7 +80,7 @@ const setId: Write = (args, writeSet) => {
     if (args.length > SETID_ARGS_MAX) return badSubcommand(args);
     const lastId = isSign(argument(args, 4), '$') ? stream.lastId : parseBound(argument(args, 4));
     if (lastId instanceof Failure) return lastId;
-    group.setPosition({ lastId, entriesRead: options.entriesRead });
+    group.setPosition(plausible(stream.summary, { lastId, entriesRead: options.entriesRead }));
     return OK;
   });
 };

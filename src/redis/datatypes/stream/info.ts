@@ -10,7 +10,7 @@ import { ResultBudget } from '../../keyspace/result-budget.ts';
 import { badSubcommand, countReply, noGroup, noSuchKey, rowReply } from './replies.ts';
 import type { Group } from './group.ts';
 import { idText } from './id.ts';
-import { lagOf, type Summary } from './lag.ts';
+import { lagOf, plausible, type Summary } from './lag.ts';
 import { type Consumer, GROUPS, NEVER_ACTIVE, type StreamRow, UNKNOWN } from './layout.ts';
 import { nodeCountOf } from './nodes.ts';
 import { nowOf, streamAt } from './opening.ts';
@@ -55,7 +55,8 @@ function factsOfProducers({ producers }: Stream, time: Time): Facts {
 const factsOfNacked = ({ nackedCount }: Group): Facts =>
   nackedCount === 0 ? [] : [['nacked-count', nackedCount]];
 
-function factsOfPosition({ position }: Group, summary: Summary): Facts {
+function factsOfPosition(group: Group, summary: Summary): Facts {
+  const position = plausible(summary, group.position);
   const lag = lagOf(summary, position);
   return [
     ['last-delivered-id', idText(position.lastId)],

@@ -1,7 +1,7 @@
 /**
  * How many entries a group has read, and how many it has not (its lag). Entries are not numbered, so a figure is
  * unknown if entries were deleted in the range that it covers. Monitoring tools show these figures, so they are unknown
- * exactly when they are unknown in Valkey.
+ * exactly when they are unknown in Redis.
  */
 import { type Id, ID_MIN, isBelow } from './id.ts';
 import { type Position, UNKNOWN } from './layout.ts';
@@ -31,9 +31,20 @@ export function addedUpTo(summary: Summary, id: Id): bigint {
   return entriesAdded - BigInt(id.equals(firstId) ? length - 1 : length);
 }
 
+/**
+ * The position, with no more entries read than were added. Redis refuses a whole dump with another count. Whatever shows
+ * a stored position passes it through here, since RESTORE and earlier releases store any count.
+ */
+export function plausible({ entriesAdded }: Summary, { lastId, entriesRead }: Position): Position {
+  if (entriesRead < 0n) return { lastId, entriesRead: UNKNOWN };
+  return { lastId, entriesRead: entriesRead > entriesAdded ? entriesAdded : entriesRead };
+}
+
 /** The number of entries that a group has not read, or undefined if that is unknown. */
 export function lagOf(summary: Summary, { lastId, entriesRead }: Position): bigint | undefined {
-  if (summary.entriesAdded === 0n) return 0n;
+  const { length, firstId, maxDeletedId } = summary;
+  // Entries that were trimmed before the group has read them are no work that is left.
+  if (length === 0 || (isBelow(lastId, firstId) && isBelow(maxDeletedId, firstId))) return BigInt(length);
   if (entriesRead !== UNKNOWN && !hasGapFrom(summary, lastId)) return summary.entriesAdded - entriesRead;
   const read = addedUpTo(summary, lastId);
   return read === UNKNOWN ? undefined : summary.entriesAdded - read;
@@ -45,7 +56,10 @@ export function advanced(summary: Summary, from: Position, ids: readonly Id[]): 
   for (const [index, id] of ids.entries()) {
     const canCount =
       entriesRead !== UNKNOWN && !isBelow(lastId, summary.firstId) && !hasGapFrom(summary, lastId);
-    if (canCount) return { lastId: ids.at(-1) ?? id, entriesRead: entriesRead + BigInt(ids.length - index) };
+    if (canCount) {
+      entriesRead += BigInt(ids.length - index);
+      return plausible(summary, { lastId: ids.at(-1) ?? id, entriesRead });
+    }
     lastId = id;
     entriesRead = addedUpTo(summary, id);
   }

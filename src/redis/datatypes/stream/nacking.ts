@@ -3,6 +3,7 @@
  *
  *     XNACK key group SILENT|FAIL|FATAL IDS count id … [RETRYCOUNT count] [FORCE]
  */
+import { MODIFIED } from '../../../common/key-change.ts';
 import { Failure } from '../../../common/reply.ts';
 import { echoing, notAnInteger, textOf } from '../../resp/errors.ts';
 import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
@@ -82,5 +83,5 @@ const xnack: Write = (args, writeSet) => {
 };
 
 export const nackingCommands: readonly Row[] = [
-  write('xnack', xnack, 'Give pending entries back to their group', { event: [] }),
+  write('xnack', xnack, 'Give pending entries back to their group', { event: MODIFIED }),
 ];

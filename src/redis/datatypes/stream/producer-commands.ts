@@ -1,6 +1,7 @@
 /** Idempotent producers: the options `IDMP producer message` and `IDMPAUTO producer` of XADD, XCFGSET and XIDMPRECORD. */
 import { noteWork } from '../../../common/memory/drawing.ts';
 import { fault } from '../../../common/fault.ts';
+import { MODIFIED } from '../../../common/key-change.ts';
 import { Failure, OK } from '../../../common/reply.ts';
 import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
 import { type Row, write } from '../row.ts';
@@ -141,6 +142,6 @@ const xidmprecord: Write = (args, writeSet) => {
 };
 
 export const producerCommands: readonly Row[] = [
-  write('xcfgset', xcfgset, 'Set how much a stream remembers of idempotent producers', { event: [] }),
-  write('xidmprecord', xidmprecord, "Make a stream remember a producer's message", { event: [] }),
+  write('xcfgset', xcfgset, 'Set how much a stream remembers of idempotent producers', { event: MODIFIED }),
+  write('xidmprecord', xidmprecord, "Make a stream remember a producer's message", { event: MODIFIED }),
 ];

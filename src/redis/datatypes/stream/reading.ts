@@ -1,5 +1,6 @@
 /** Evaluates XREAD and XREADGROUP. They return nil if there are no entries; BLOCK is handled in `blocking.ts`. */
 import { key } from '../../../common/ids.ts';
+import { MODIFIED } from '../../../common/key-change.ts';
 import { Failure, NO_LIST, Pairs, type Reply } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { read, type Row, write } from '../row.ts';
@@ -135,11 +136,15 @@ const claimReply = (entry: readonly Reply[], idleMs: number, count: bigint): Rep
   countReply(count),
 ];
 
-/** Claims idle pending entries, for the CLAIM option. An id whose entry was deleted is skipped, and stays pending. */
+/** How many pending ids of deleted entries one read with CLAIM removes. It leaves the others to later reads. */
+const FORGOTTEN_MAX = 100;
+
+/** Claims idle pending entries, for the CLAIM option. An idle id whose entry was deleted is no longer pending afterwards. */
 function claimIdle({ stream, group }: Source, { options, now, aheadMs, budget }: Reader): readonly Reply[] {
   const { consumer, claimMs } = options;
   if (claimMs === undefined) return [];
   const entries: Reply[] = [];
+  let forgotten = 0;
   for (const pending of group.deliveredBy(claimMs === 0 ? Infinity : now - claimMs)) {
     const { id, count, turn } = pending;
     // In Redis, an entry that XNACK gave back counts as delivered in 1970.
@@ -147,7 +152,10 @@ function claimIdle({ stream, group }: Source, { options, now, aheadMs, budget }:
     if (turn !== undefined && idleMs < claimMs) continue;
     if (entries.length >= options.count) break;
     const fields = stream.get(id);
-    if (fields === undefined) continue;
+    if (fields === undefined) {
+      if ((forgotten += 1) <= FORGOTTEN_MAX) group.acknowledge(id);
+      continue;
+    }
     group.deliver(id, { consumer, deliveredAt: now, count: countedOnce(count) });
     entries.push(claimReply(countedReply(id, fields, budget), Math.max(0, idleMs), count));
   }
@@ -194,16 +202,21 @@ function readFrom(source: Source, reader: Reader, writeSet: WriteSet): readonly 
   if (historyFrom !== undefined) {
     const entries = deliverAgain(source, historyFrom, reader);
     noteVisit(group, { key: name, consumer, isActive: false }, writeSet);
+    if (entries.length > 0) writeSet.tell(key(name), [MODIFIED]);
     return [[name, entries]];
   }
+  const { size } = source.stream.rows;
   const claimed = claimIdle(source, reader);
+  const hasForgotten = source.stream.rows.size < size;
   const fresh = claimed.length < count ? deliverNew(source, reader, count - claimed.length) : [];
   noteVisit(
     group,
     { key: name, consumer, isActive: claimed.length > 0 || (!isNoAck && fresh.length > 0) },
     writeSet,
   );
-  return claimed.length + fresh.length === 0 ? [] : [[name, claimed.concat(fresh)]];
+  const entries = claimed.concat(fresh);
+  if (entries.length > 0 || hasForgotten) writeSet.tell(key(name), [MODIFIED]);
+  return entries.length === 0 ? [] : [[name, entries]];
 }
 
 export const readingCommands: readonly Row[] = [

@@ -11,7 +11,7 @@
 import { databaseOf, type Key, keyBytes, nameOf } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import type { Message } from '../../../common/pubsub.ts';
-import { fieldsIn, isFieldsEvent, type KeyChange } from '../../../common/key-change.ts';
+import { fieldsIn, isFieldsEvent, type KeyChange, MODIFIED } from '../../../common/key-change.ts';
 import { keyeventOf, keyspaceOf } from './channels.ts';
 import { isWanted } from './event-classes.ts';
 
@@ -28,7 +28,7 @@ export function* messagesOf({ key, events }: KeyChange, wanted: string): Generat
   const name = keyBytes(key);
   const database = databaseOf(key);
   for (const [at, event] of events.entries()) {
-    if (isFieldsEvent(event) || !isWanted(wanted, event)) continue;
+    if (event === MODIFIED || isFieldsEvent(event) || !isWanted(wanted, event)) continue;
     const bytes = Buffer.from(event);
     if (wanted.includes('K'))
       yield { isShard: false, channel: Buffer.concat([keyspaceOf(database), name]), payload: bytes };

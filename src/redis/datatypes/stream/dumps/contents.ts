@@ -6,7 +6,7 @@ import { withSpare } from '../../../../common/limits.ts';
 import type { ItemCollector } from '../../../rdb/values/items.ts';
 import { rowsOf } from '../../sorted-rows.ts';
 import { higherOf, type Id, ID_MIN, isBelow } from '../id.ts';
-import type { Summary } from '../lag.ts';
+import { plausible, type Summary } from '../lag.ts';
 import {
   type Consumer,
   decodeActivity,
@@ -126,7 +126,8 @@ export class StreamOutline implements Omit<WholeStream, 'entries'> {
   }
 
   get groups(): readonly WholeGroup[] {
-    return [...this.#groups.values()];
+    const { summary } = this;
+    return Array.from(this.#groups.values(), (group) => ({ ...group, ...plausible(summary, group) }));
   }
 
   get producers(): WholeProducers | undefined {
