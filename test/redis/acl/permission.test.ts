@@ -110,6 +110,8 @@ describe('a user', () => {
       'EXISTS x': 'key x',
       'SORT r STORE w': 'ok',
       'SORT r STORE r': 'key r',
+      'SORT r ALPHA STORE by STORE other': 'key other',
+      'SORT r STORE store alpha': 'key store',
       'SORT w': 'key w',
     });
   });
