@@ -50,6 +50,7 @@ import { scrubSome } from '../integrity/scrub.ts';
 import { indexReportsOf } from '../serving/search/reports.ts';
 import { probesDueAt, tendHealth } from '../control/probing.ts';
 import { takesManyKeys } from '../tables/checkpoint.ts';
+import { reviewPages } from '../persistence/page-budget.ts';
 import { waitingKeysOf } from '../persistence/write-stall.ts';
 import { indexVectorSets } from '../serving/search/vector-hints.ts';
 import { tendIndexCache } from '../serving/search/caching.ts';
@@ -189,7 +190,8 @@ function renewLeases(state: State, replicas: readonly Replica[]): void {
 
 function checkpointTables(state: State, replicas: readonly Replica[]): void {
   const { host } = state;
-  const isMuch = weighWaiting(state, replicas);
+  const isShortOfPages = reviewPages(state, replicas);
+  const isMuch = weighWaiting(state, replicas) || isShortOfPages;
   const isRound = host.now - state.checkpointedAt >= CHECKPOINT_ROUND_MS;
   if (isRound) state.checkpointedAt = host.now;
   const isRoomy = takesManyKeys(host.tables, host.limits) && state.maxmemory.bytes === 0;

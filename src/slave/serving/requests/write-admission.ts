@@ -5,6 +5,7 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import { totalLength } from '../../../common/util/slices.ts';
 import { oom, oomInExec } from '../../../redis/resp/errors.ts';
 import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
+import { takesPages } from '../../persistence/page-budget.ts';
 import { TRYAGAIN } from '../../replication/history.ts';
 import { type Host, isShort, type Replica } from '../../replication/replica.ts';
 import type { Ballot } from '../../replication/role.ts';
@@ -31,7 +32,12 @@ export function admit(
   if (isSettling(request))
     return permission instanceof Failure && refusalIn(permission.text) === undefined ? 'granted' : permission;
   const admission = permission === 'granted' ? admitByLimits(state, batch, replica, request) : permission;
-  return admission === 'granted' && !takesRoom(request, host) ? NOSPACE : admission;
+  return admission === 'granted' ? admitByDisk(replica, request, host) : admission;
+}
+
+function admitByDisk(replica: Replica, request: Request, host: Host): Failure | 'granted' | 'later' {
+  if (!takesPages(host, request.keys.length) && !holdsKeys(replica, request)) return 'later';
+  return takesRoom(request, host) ? 'granted' : NOSPACE;
 }
 
 function admitByLimits(

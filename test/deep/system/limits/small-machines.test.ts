@@ -53,6 +53,35 @@ describe('a ring on a disk of 100 MiB', () => {
   });
 });
 
+describe('piazza-server on the smallest disk', () => {
+  let server: PiazzaServer;
+  let disk: SmallDisk | undefined;
+  let redis: Redis | undefined;
+
+  afterEach(async () => {
+    redis?.disconnect();
+    await server.kill();
+    disk?.unmount();
+    await server.remove();
+  });
+
+  it('takes deletes when short keys have filled it, though each dirties a page', async function () {
+    [server] = piazzaServers(1) as [PiazzaServer];
+    disk = SmallDisk.mount(join(server.dir, 'piazza-server'), 50) ?? this.skip();
+    await server.start();
+    const client = (redis = new Redis(server.port, server.host));
+    const keysOf = (round: number): string[] => Array.from({ length: 1_000 }, (_, at) => `${at}.${round}`);
+    const set = (key: string): Promise<string> => client.set(key, Buffer.alloc(300)).catch(String);
+    let refusal: string | undefined;
+    for (let round = 0; refusal === undefined; round += 1)
+      refusal = (await Promise.all(keysOf(round).map(set))).find((reply) => reply !== 'OK');
+    expect(refusal).to.include('NOSPACE');
+    for (let round = 0; round < 8; round += 1) await Promise.all(keysOf(round).map((key) => client.del(key)));
+    await client.flushall();
+    await until('a write is taken', () => isTaken(client, 'new'));
+  });
+});
+
 describe('piazza-server in 192 MiB', () => {
   let server: PiazzaServer;
   let redis: Redis | undefined;
