@@ -8,6 +8,7 @@ import { memory } from './bugs/memory.ts';
 import { caching } from './bugs/caching.ts';
 import { clients } from './bugs/clients.ts';
 import { holds } from './bugs/holds.ts';
+import { longRounds } from './bugs/long-rounds.ts';
 import { rounds } from './bugs/rounds.ts';
 import { databases } from './bugs/databases.ts';
 import { formerAttempts } from './bugs/former-attempts.ts';
@@ -52,6 +53,7 @@ export const bugs: readonly Bug[] = [
   ...waits,
   ...hangUps,
   ...rounds,
+  ...longRounds,
   ...holds,
   ...databases,
   ...formerAttempts,

@@ -22,8 +22,7 @@ import type { Routed } from '../../src/gateway/routing.ts';
 import type { LocalSlave } from '../../src/redis/frontend/session/local-slave.ts';
 import { ChangeFeed } from '../../src/gateway/change-feed.ts';
 import { CHANGES_GREETING } from '../../src/gateway/change-subscription.ts';
-import { largeLinkOf, batchLinkOf, type LinkName } from '../../src/gateway/state.ts';
-import { hasAbandonedWrite } from '../../src/gateway/withdrawals.ts';
+import type { LinkName } from '../../src/gateway/state.ts';
 import {
   checkInvariants,
   COMMANDS_MAX,
@@ -37,6 +36,8 @@ import {
 } from '../../src/gateway/gateway.ts';
 import { type Instant, later, LONG_AGO } from '../../src/common/time.ts';
 import { dispatcherOptionsIn } from './dispatcher-options.ts';
+import { commandLinkOf, nameOf, type Purpose, PURPOSES, type SlaveLink } from './gateway-links.ts';
+import type { LongTurns, OpenLink } from './long-turns.ts';
 import { Connection, type ReplyHandler } from './connection.ts';
 import { takeInPlace, type Taker, takerOf } from './in-place.ts';
 import { clockOf, type Process } from './process.ts';
@@ -49,21 +50,6 @@ const LARGE_BYTES = 33;
 
 /** A slave that has not answered a greeting for so long is dialled again, as in production. */
 const GREETING_MS = 1_000;
-
-type Purpose = 'usual' | 'large' | 'steps' | 'changes' | 'reads';
-
-const PURPOSES: readonly Purpose[] = ['usual', 'large', 'steps', 'changes', 'reads'];
-
-interface SlaveLink {
-  readonly slave: SlaveProcess;
-  readonly purpose: Purpose;
-  /** Of the process that it was made to. */
-  readonly nonce: string;
-  readonly parser: RequestParser;
-  connection: Connection | undefined;
-  isGreeted: boolean;
-  isWanted: boolean;
-}
 
 /** The slave in whose process a gateway stands for one Redis. */
 export interface Within {
@@ -95,9 +81,8 @@ export class GatewayDispatcher {
   busyAt = LONG_AGO;
   /** Called before commands leave for a slave. */
   beforeSend: () => void = () => undefined;
-  /** Set by a port. After a long turn, the commands for a link wait for the end of the turn, as they always do in a server. */
-  longTurns: { isRecent(): boolean; lookForEnds(): void } | undefined;
-  readonly #unsent = new Map<string, { connection?: Connection; parts: Buffer[]; commands: number }>();
+  /** Set by a port. */
+  longTurns: LongTurns | undefined;
   readonly #slaves: ReadonlyMap<SlaveId, SlaveProcess>;
   readonly #name: Place;
   readonly #id: () => string;
@@ -387,25 +372,15 @@ export class GatewayDispatcher {
       : greetingOf({ id: this.#id(), start: this.#starts }, true);
   }
 
+  openLink(name: LinkName): OpenLink {
+    const link = this.#links.get(name);
+    const send = (bytes: Buffer): void => this.#send(name, bytes);
+    return { state: this.#runner.state, connection: link?.connection, send, lose: () => this.#lose(link) };
+  }
+
   #send(name: string, bytes: Buffer): void {
     const link = this.#links.get(name);
     if (link?.connection !== undefined) this.#write(link, link.connection, bytes);
-  }
-
-  #sendAtTurnEnd(name: LinkName, parts: readonly Buffer[], commands: number): void {
-    const link = this.#links.get(name);
-    const unsent = this.#unsent.get(name) ?? { connection: link?.connection, parts: [], commands: 0 };
-    unsent.parts.push(...parts);
-    unsent.commands += commands;
-    if (this.#unsent.has(name)) return;
-    this.#unsent.set(name, unsent);
-    this.process.in(0.05, () => {
-      this.longTurns.lookForEnds();
-      this.#unsent.delete(name);
-      if (link === undefined || link.connection !== unsent.connection) return;
-      if (hasAbandonedWrite(this.#runner.state, name, unsent.commands)) this.#lose(link);
-      else this.#send(name, Buffer.concat(unsent.parts));
-    });
   }
 
   #write(link: SlaveLink, connection: Connection, bytes: Buffer): void {
@@ -476,9 +451,7 @@ export class GatewayDispatcher {
       'waits-lost': ({ partitions }) => this.#commands.waits.doubt(partitions),
       send: ({ slave, parts, commands }) => {
         this.beforeSend();
-        if (this.longTurns?.isRecent() || this.#unsent.has(slave))
-          this.#sendAtTurnEnd(slave, parts, commands);
-        else this.#send(slave, Buffer.concat(parts));
+        if (this.longTurns?.holds(slave, parts, commands) !== true) this.#send(slave, Buffer.concat(parts));
       },
       ask: ({ slave, parts }) => this.#send(nameOf(slave, 'reads'), Buffer.concat(parts)),
       drop: ({ slave }) => lose(slave),
@@ -492,10 +465,3 @@ function checkedStep(state: State, input: Input): readonly Effect[] {
   checkInvariants(state);
   return effects;
 }
-
-/** Links for commands have the names that the machine gives them. */
-const nameOf = (slave: SlaveId, purpose: Purpose): string =>
-  purpose === 'reads' || purpose === 'changes' ? `${slave} ${purpose}` : commandLinkOf(slave, purpose);
-
-const commandLinkOf = (slave: SlaveId, purpose: Purpose): LinkName =>
-  purpose === 'large' ? largeLinkOf(slave) : purpose === 'steps' ? batchLinkOf(slave) : slave;

@@ -13,6 +13,7 @@ import { TickEnd } from '../../src/redis/frontend/connections/io/shared.ts';
 import { decodeReply, ReplyScanner } from '../../src/redis/resp/scanner.ts';
 import { encodeCommand } from '../../src/redis/resp/writer.ts';
 import type { GatewayDispatcher } from './gateway-dispatcher.ts';
+import { LongTurns } from './long-turns.ts';
 import { clockOf, type Process } from './process.ts';
 
 /** The time that bytes take in either direction, and a turn of the event loop. */
@@ -59,10 +60,12 @@ export class Port {
       gateway.dropCommandLinks();
     });
     this.#clients.beforeInput = gateway.beforeSend = () => standstill.check();
-    gateway.longTurns = {
+    gateway.longTurns = new LongTurns({
       isRecent: () => standstill.isAfterLongTurn,
       lookForEnds: () => this.#clients.connections.forEach((connection) => connection.lookForEnd()),
-    };
+      atTurnEnd: (work) => process.in(TURN_MS, work),
+      linkOf: (name) => gateway.openLink(name),
+    });
     const sample = (): void => {
       standstill.sample();
       process.in(sampleEveryMs(failureTimeoutMs), sample);

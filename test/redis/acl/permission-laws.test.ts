@@ -19,6 +19,7 @@ import { type Draw, drawFrom, randomCommands } from '../datatypes/random-command
 import { randomRedis8Commands } from '../datatypes/random-redis-8.ts';
 
 type Words = readonly string[];
+type WatchedModel = Model & { readonly found: Set<Key> };
 type Rights = ReadonlyMap<string, 'R' | 'W' | 'RW'>;
 
 const SAMPLES = 6_000;
@@ -34,13 +35,15 @@ function keysIn(words: Words): Words {
   return checked instanceof Failure ? [] : keysOf(checked.spec, bytesOf(words));
 }
 
-class WatchedModel extends Model {
-  found = new Set<Key>();
-
-  override find(key: Key): ReturnType<Model['find']> {
-    this.found.add(key);
-    return super.find(key);
-  }
+/** A model that notes the keys which are looked up. */
+function watchedModel(): WatchedModel {
+  const model = new Model();
+  const found = new Set<Key>();
+  const find = (key: Key): ReturnType<Model['find']> => {
+    found.add(key);
+    return model.entries.get(key);
+  };
+  return Object.assign(model, { found, find });
 }
 
 /** Valid commands on keys, by their name. */
@@ -150,7 +153,7 @@ withSeeds('narrow rights', (seed) => {
       (name) => syntaxes.get(name).keyOptions.length > 0 && syntaxes.get(name).options.length > 5,
     );
     const filling = [...SEEDS.filter((line) => !line.startsWith('FT.CREATE')), 'RPUSH l1 1', 'RPUSH l2 2'];
-    const model = new WatchedModel();
+    const model = watchedModel();
     const allowed = new Set<string>();
     for (let tried = 0; tried < TRIES; tried += 1) {
       if (tried % 200 === 0) model.entries.clear();

@@ -11,7 +11,7 @@ import type { Task } from '../../../common/task.ts';
 import { totalLength } from '../../../common/util/slices.ts';
 import { replyTooLarge } from '../../../redis/keyspace/reply-size.ts';
 import { REPLY_BYTES_MAX } from '../../../redis/resp/scanner.ts';
-import type { KeyUse, Order, TangledWork } from '../../../redis/rounds/steps.ts';
+import type { KeyUse, Order, Run, TangledWork } from '../../../redis/rounds/steps.ts';
 import type { TakenJob } from './jobs.ts';
 import { Setback } from './owners.ts';
 import { RECALLED } from './recalls.ts';
@@ -82,26 +82,32 @@ const usesIn = (tangled: Work['tangled'], partition: Partition): readonly KeyUse
   tangled?.usesIn(partition) ?? [];
 
 /** Returns the partitions that have a seal. */
-function* end(context: RoundContext, { tangled, plain, results }: Work): Task<readonly Partition[]> {
+function* end(context: RoundContext, work: Work): Task<readonly Partition[]> {
   const { owners, round } = context;
+  const { tangled, plain, results } = work;
   const written: ReadonlyMap<Partition, TangledWork> =
     tangled === undefined ? new Map() : yield* tangled.handOver();
   const mayWrite = written.size > 0 || plain.mayWrite;
-  const orders = new Map<Partition, Order>();
-  const sealed: Partition[] = [];
+  const orders = new Map<Partition, Run>();
   const held = mayWrite ? round.steps.keys() : (tangled?.unsettled ?? []);
-  for (const partition of new Set([...held, ...written.keys(), ...plain.pieces.keys()])) {
-    const uses = mayWrite ? usesIn(tangled, partition) : [];
-    const pieces = plain.pieces.get(partition) ?? [];
-    // While all keys are held, this step takes no new lock. So a partition that was only counted just confirms its hold.
-    const isNamed = written.has(partition) || pieces.length + uses.length > 0;
-    const isSealed = mayWrite && (isNamed || tangled?.holdsAllKeys !== true);
-    orders.set(partition, { kind: 'run', isSealed, tangled: written.get(partition), uses, pieces });
-    if (isSealed) sealed.push(partition);
-  }
+  for (const partition of new Set([...held, ...written.keys(), ...plain.pieces.keys()]))
+    orders.set(partition, lastStepOf(work, partition, { mayWrite, written: written.get(partition) }));
   plain.gather(yield* owners.ask(round, orders, plain.bytes + (tangled?.writtenBytes ?? 0)), results);
   if (!mayWrite) yield* confirm(context, tangled);
-  return sealed;
+  return [...orders.keys()].filter((partition) => orders.get(partition)?.isSealed);
+}
+
+function lastStepOf(
+  { tangled, plain }: Work,
+  partition: Partition,
+  { mayWrite, written }: { readonly mayWrite: boolean; readonly written: TangledWork | undefined },
+): Run {
+  const uses = mayWrite ? usesIn(tangled, partition) : [];
+  const pieces = plain.pieces.get(partition) ?? [];
+  // While all keys are held, this step takes no new lock. So a partition that was only counted just confirms its hold.
+  const isNamed = written !== undefined || pieces.length + uses.length > 0;
+  const isSealed = mayWrite && (isNamed || tangled?.holdsAllKeys !== true);
+  return { kind: 'run', isSealed, tangled: written, uses, pieces };
 }
 
 /** Ends a round that has only read: every owner says that its hold has lasted. */

@@ -36,6 +36,8 @@ function refusalOf({ state: { move }, base }: Doing, isHeedful: boolean): Outcom
   return refusal && { kind: 'full', error: refusal.text };
 }
 
+const stagedBy = (hold: Doing['hold']): SealRecord['staged'] => hold.seal?.staged ?? [];
+
 /** A first seal, without effects, names the new trees. So they are removed if the round ends here. */
 export function stage(doing: Doing, { roots, pages, isHeedful }: Stage): Outcome {
   const { hold, base } = doing;
@@ -49,7 +51,7 @@ export function stage(doing: Doing, { roots, pages, isHeedful }: Stage): Outcome
   )
     return idTaken;
   base.replay({ effects: pages });
-  const staged = [...(hold.seal?.staged ?? []), ...roots];
+  const staged = [...stagedBy(hold), ...roots];
   putSeal(doing, { round: hold.round, hasAllKeys: false, keys: [], effects: [], planted: [], staged });
   return { kind: 'ok' };
 }
@@ -70,7 +72,7 @@ export function seal(doing: Doing, { tangled, uses, pieces }: Run): Outcome {
   const { round } = hold;
   // A look at all keys needs no seal: every partition was held before this step was sent (Y5).
   const hasAllKeys = tangled?.databases !== undefined;
-  const staged = hold.seal?.staged ?? [];
+  const staged = stagedBy(hold);
   putSeal(doing, { round, hasAllKeys, keys: others.list(), effects, planted: writeSet.planted, staged });
   hold.changes = work.changes;
   return ran;

@@ -51,11 +51,6 @@ export interface Traffic {
   written: number;
 }
 
-export function countRead(traffic: Omit<Traffic, 'written'>, bytes: number): void {
-  traffic.read += bytes;
-  traffic.reads += 1;
-}
-
 export type Work = () => void;
 
 /**
