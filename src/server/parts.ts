@@ -110,8 +110,14 @@ export function findingsOf(config: ServerConfig, { coordination, slave }: Parts)
         : []),
       ...all('complaints'),
     ],
-    warnings: all('warnings'),
+    warnings: [...nodePortWarnings(config), ...all('warnings')],
   };
+}
+
+function nodePortWarnings({ servers, partitions, port }: ServerConfig): readonly string[] {
+  const highest = PORT_MAX - NODE_PORT_DISTANCE;
+  if (servers.length === 0 || partitions === 1 || port <= highest) return [];
+  return [`the port for cluster clients changes with every start: use a --port of at most ${highest}`];
 }
 
 /**

@@ -25,49 +25,76 @@ function hostNameIn(redis: RedisSettings): HostName | undefined {
  */
 export function announcedOf(
   redis: RedisSettings,
-  { servers, advertise }: ServerConfig,
+  config: ServerConfig,
   isOwnAddress: (host: string) => boolean = isLoopback,
 ): { readonly advertise?: string; readonly complaints: readonly Complaint[] } {
   const name = hostNameIn(redis);
-  if (name === undefined || servers.length > 0 || advertise !== undefined) return { complaints: [] };
+  const complaints = portComplaints(redis, config);
+  if (name === undefined || config.servers.length > 0 || config.advertise !== undefined)
+    return { complaints };
   const host = redis[name];
-  if (isOwnAddress(host)) return { advertise: host, complaints: [] };
+  if (isOwnAddress(host)) return { advertise: host, complaints };
   const remedy = `add advertise ${host} if the server can reach all its own ports there, or remove the line`;
-  return { complaints: [`${name}: ${host} is no address of this machine: ${remedy}`] };
+  return { complaints: [...complaints, `${name}: ${host} is no address of this machine: ${remedy}`] };
 }
 
 const PLAIN_PORTS = ['cluster-announce-client-port', 'cluster-announce-port'] as const;
 const TLS_PORTS = ['cluster-announce-client-tls-port', 'cluster-announce-tls-port'] as const;
 
+type PortName = (typeof PLAIN_PORTS | typeof TLS_PORTS)[number];
+
+const isTlsOnly = (redis: RedisSettings, { port }: ServerConfig): boolean =>
+  port === 0 && redis['tls-port'] !== '0';
+
+const firstGiven = (redis: RedisSettings, names: readonly PortName[]): PortName | undefined =>
+  redis['cluster-enabled'] === 'yes' ? names.find((name) => redis[name] !== '0') : undefined;
+
+/** Whether the directive names `port` or `tls-port`. */
+const namesOwnPort = (redis: RedisSettings, { port }: ServerConfig, name: PortName): boolean =>
+  [`${port}`, redis['tls-port']].includes(redis[name]);
+
 /**
  * The port that cluster clients are to be told in place of the machine's own. The topology has one port for each node,
- * so that of TLS comes first only if plain TCP is off. A line that names the port at which the server listens stands
- * for no NAT.
+ * so that of TLS counts only if plain TCP is off. A line that names a port at which the server listens stands for no
+ * NAT.
  */
-export function announcedPortOf(redis: RedisSettings, { port }: ServerConfig): number | undefined {
-  if (redis['cluster-enabled'] !== 'yes') return undefined;
-  const isTlsOnly = port === 0 && redis['tls-port'] !== '0';
-  const names = isTlsOnly ? [...TLS_PORTS, ...PLAIN_PORTS] : [...PLAIN_PORTS, ...TLS_PORTS];
-  const announced = names.map((name) => Number(redis[name])).find((given) => given !== 0);
-  return announced === port || announced === Number(redis['tls-port']) ? undefined : announced;
+export function announcedPortOf(redis: RedisSettings, config: ServerConfig): number | undefined {
+  const name = firstGiven(redis, isTlsOnly(redis, config) ? [...TLS_PORTS, ...PLAIN_PORTS] : PLAIN_PORTS);
+  if (name === undefined || namesOwnPort(redis, config, name)) return undefined;
+  const announced = Number(redis[name]);
+  const nodePort = (config.port || Number(redis['tls-port'])) + NODE_PORT_DISTANCE;
+  return config.servers.length > 0 && announced === nodePort ? undefined : announced;
 }
 
-export function announcingWarnings(
-  redis: RedisSettings,
-  { advertise, servers, port, announcedPort }: ServerConfig & { readonly announcedPort: number | undefined },
-): readonly string[] {
+/** Refuses a NAT for TLS alone, since plain clients would be sent there too. */
+function portComplaints(redis: RedisSettings, config: ServerConfig): readonly Complaint[] {
+  const name = firstGiven(redis, TLS_PORTS);
+  if (name === undefined || namesOwnPort(redis, config, name)) return [];
+  if (isTlsOnly(redis, config) || announcedPortOf(redis, config) !== undefined) return [];
+  const remedy = 'add port 0 to serve only TLS, or use cluster-announce-port';
+  return [`${name}: plain and TLS clients are told the same port: ${remedy}`];
+}
+
+type Announcing = ServerConfig & { readonly announcedPort: number | undefined };
+
+export function announcingWarnings(redis: RedisSettings, config: Announcing): readonly string[] {
   const name = hostNameIn(redis);
+  const ofHost =
+    name === undefined || redis[name] === config.advertise
+      ? []
+      : [`cluster clients are told this machine's name in --servers or --advertise, which overrules ${name}`];
+  return [...ofHost, ...portWarnings(redis, config)];
+}
+
+/** In a ring of machines, `port` belongs to a gateway, so the topology never names it. */
+function portWarnings(redis: RedisSettings, config: Announcing): readonly string[] {
+  const { servers, partitions, port, announcedPort } = config;
+  if (servers.length === 0) return [];
   const nodePort = port + NODE_PORT_DISTANCE;
-  return [
-    ...(name === undefined || redis[name] === advertise
-      ? []
-      : [
-          `cluster clients are told this machine's name in --servers or --advertise, which overrules ${name}`,
-        ]),
-    ...(announcedPort === undefined || servers.length === 0
-      ? []
-      : [
-          `cluster clients are told port ${announcedPort}: forward it to ${nodePort}, since ${port} answers for all machines`,
-        ]),
-  ];
+  const why = `since ${port} answers for all machines`;
+  if (announcedPort !== undefined)
+    return [`cluster clients are told port ${announcedPort}: forward it to ${nodePort}, ${why}`];
+  const name = firstGiven(redis, [...PLAIN_PORTS, ...TLS_PORTS]);
+  if (name === undefined || partitions === 1 || !namesOwnPort(redis, config, name)) return [];
+  return [`${name}: cluster clients are told port ${nodePort}, ${why}: open that port, and name it here`];
 }

@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 
+import { findingsOf, partsOf } from '../../../src/server/parts.ts';
 import { complaints, setup } from './setups.ts';
 
 describe('piazza-server, with a file of Redis,', () => {
@@ -10,6 +11,16 @@ describe('piazza-server, with a file of Redis,', () => {
     expect(warnings).to.have.length(2);
     expect(warnings[0]).to.match(/^redis.conf:1: loadmodule: rediscompat.so is not loaded/);
     expect(warnings[1]).to.match(/^redis.conf:6: loadmodule: redisgears.so is not loaded: TFUNCTION/);
+  });
+
+  it('warns if a ring has no room for its node port', () => {
+    const warningsAt = (port: number): string => {
+      const { config } = setup(`cluster-enabled yes\nservers a b c\nport ${port}`);
+      const machine = { id: 'a', home: '/d', entry: { host: 'a', port }, secretFile: undefined };
+      return findingsOf(config, partsOf(config, machine)).warnings.join();
+    };
+    expect(warningsAt(55_036)).to.include('--port of at most 55035');
+    expect(warningsAt(55_035)).to.not.include('--port of at most');
   });
 
   it('starts without a complaint or a warning once its advice is followed', () => {
@@ -25,7 +36,14 @@ describe('piazza-server, with a file of Redis,', () => {
       [`${tls}\ntls-auth-clients no\ntls-only yes`, '', 'add port 0', 'port 0'],
       ['tls-auth-clients yes\ntls-ca-cert-file a', '', 'add tls-port', tls],
       ['servers a b c\ntls-replication yes', '', 'the same --secret-file', 'secret-file s'],
-      [ring, 'cluster-announce-port 7000', 'forward it to 16879', 'cluster-announce-port 6379'],
+      [ring, 'cluster-announce-port 7000', 'forward it to 16879', 'cluster-announce-port 16879'],
+      [ring, 'cluster-announce-port 6379', 'are told port 16879', 'cluster-announce-port 16879'],
+      [
+        `${ring}\n${tls}\ntls-auth-clients no\nsecret-file s`,
+        'cluster-announce-tls-port 8',
+        'add port 0',
+        'cluster-announce-tls-port 10507\nport 0',
+      ],
       ['cluster-enabled yes', '', 'the same --servers', 'servers a b c'],
       ['min-replicas-to-write 3', '', '--servers names 4 machines', 'servers a b c d'],
     ]) {

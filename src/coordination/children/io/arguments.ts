@@ -70,9 +70,10 @@ const memoryShareOf = ({ memoryLimitBytes, withSlaves }: CoordinationConfig): nu
 
 /** The options for slaves whose cluster stops together with this server. */
 const OF_ONE_MACHINE = [
-  // Let the system choose the port; clients learn it from the cluster. A fixed port often collides with a second
+  // Let the system choose these ports; clients learn them from the cluster. A fixed port often collides with a second
   // cluster on this host, whose ports are 1000 higher.
   ['--read-port', '0'],
+  ['--node-port', '0'],
   // No slave is left to take over the partitions.
   ['--drain-timeout', '0'],
 ].flat();

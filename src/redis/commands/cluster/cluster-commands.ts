@@ -136,7 +136,7 @@ function aboutNode(
 
 function replicasOf(id: string, facts: ClusterFacts): Reply {
   const { view } = facts;
-  const node = clientNodesOf(view).find((each) => each.id === id);
+  const node = knownNodesOf(facts).find((each) => each.id === id);
   if (node === undefined) return id === myId(facts) ? [] : echoing(`ERR Unknown node ${id.slice(0, 128)}`);
   if (node.role !== 'master') return notAMaster;
   const replica = readNodeOf(node.record);
@@ -155,7 +155,7 @@ function ownNodeOf({ view, answerer }: ClusterFacts): ClientNode | undefined {
   const record = answerer.kind === 'slave' ? view.slaves.get(answerer.id) : firstLivingOf(view);
   if (record === undefined) return undefined;
   const isMaster = answerer.kind === 'slave' && answerer.isForReads !== true;
-  return (isMaster ? undefined : readNodeOf(record)) ?? masterOf(record);
+  return (isMaster ? undefined : replicaOf(record)) ?? masterOf(record);
 }
 
 /** The first slave that is not dead, or else the first. */
@@ -217,12 +217,13 @@ const masterOf = (record: SlaveRecord): ClientNode => ({
   port: masterPortOf(record),
 });
 
-/**
- * The node for a slave's read port. Undefined if clients cannot be told that port: the record is from an earlier
- * release, or the slave is behind NAT, of which only one port is known.
- */
+/** The node for a slave's read port, if clients are told of it. Behind NAT, only the master's port is known. */
 const readNodeOf = (record: SlaveRecord): ClientNode | undefined =>
-  record.readPort === undefined || record.announcedPort !== undefined
+  record.announcedPort === undefined ? replicaOf(record) : undefined;
+
+/** The node for a slave's read port. Undefined if the record is from an earlier release. */
+const replicaOf = (record: SlaveRecord): ClientNode | undefined =>
+  record.readPort === undefined
     ? undefined
     : { record, role: 'replica', id: nodeIdOfReads(record.id), port: record.readPort };
 
@@ -283,11 +284,18 @@ function nodes(facts: ClusterFacts): string {
   const { view } = facts;
   const mine = myId(facts);
   const owned = ownedSpansOf(view);
-  const lines = clientNodesOf(view).map((node) => {
+  const lines = knownNodesOf(facts).map((node) => {
     const spans = node.role === 'master' ? (owned.get(node.record.id) ?? []).map(spanText) : [];
     return [nodeLine(view, node, mine), ...spans].join(' ');
   });
   return lines.map((line) => `${line}\n`).join('');
+}
+
+/** A read port behind NAT, or a gateway that poses as it, is listed only by itself, for the line with `myself`. */
+function knownNodesOf(facts: ClusterFacts): readonly ClientNode[] {
+  const listed = clientNodesOf(facts.view);
+  const own = ownNodeOf(facts);
+  return own === undefined || listed.some(({ id }) => id === own.id) ? listed : [...listed, own];
 }
 
 const clientNodesOf = (view: View): readonly ClientNode[] =>
@@ -333,7 +341,7 @@ function info(facts: ClusterFacts): string {
     ['cluster_slots_ok', counts.ok],
     ['cluster_slots_pfail', counts.suspect],
     ['cluster_slots_fail', counts.dead],
-    ['cluster_known_nodes', clientNodesOf(view).length],
+    ['cluster_known_nodes', knownNodesOf(facts).length],
     ['cluster_size', ownedSpansOf(view).size],
     ['cluster_current_epoch', view.epoch],
     ['cluster_my_epoch', ownEpochOf(facts)],

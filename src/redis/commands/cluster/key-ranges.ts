@@ -14,7 +14,7 @@
 import { type SlaveId, SLOTS } from '../../../common/ids.ts';
 import type { KeyRange, Place } from '../../../common/message/admin.ts';
 import type { Reply } from '../../../common/reply.ts';
-import type { View } from '../../../common/view.ts';
+import { masterPortOf, type View } from '../../../common/view.ts';
 import { runsOf } from './cluster-ranges.ts';
 import type { CommandSpec } from '../registry.ts';
 
@@ -47,5 +47,5 @@ export function keyRangesOf(view: View, withReplicas: boolean): readonly KeyRang
 
 function placeOf(view: View, id: SlaveId): Place {
   const record = view.slaves.get(id);
-  return { id, address: record === undefined ? '' : `${record.host}:${record.port}` };
+  return { id, address: record === undefined ? '' : `${record.host}:${masterPortOf(record)}` };
 }

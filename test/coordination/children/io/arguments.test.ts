@@ -37,6 +37,10 @@ describe('the options of slaves that a coordination server starts', () => {
     );
   });
 
+  it('let the system choose the ports for cluster clients', () => {
+    expect(argumentsOf({ 'with-slaves': '2' })).to.include('--read-port 0 --node-port 0');
+  });
+
   it('name every server, and let a slave hand over, if there are other machines', () => {
     const given = argumentsOf({ 'with-slaves': '2', coordination: 'a:17000,b:17000' });
     expect(given)

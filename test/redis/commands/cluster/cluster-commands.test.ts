@@ -245,6 +245,15 @@ describe('CLUSTER NODES', () => {
     expect(text.match(/\S+ myself\S+/g)).to.deep.equal(['10.0.0.1:8002@17002 myself,slave']);
   });
 
+  it('has a gateway pose as no master behind NAT either', () => {
+    const view = viewOf([{ ...slave(1), announcedPort: 30_001 }], []);
+    const flagsAt = (answerer: Answerer): unknown =>
+      bulkText(ask('NODES', view, answerer)).match(/:\d+@\S+ \S+/g);
+    for (const answerer of [asGateway, asReader])
+      expect(flagsAt(answerer)).to.deep.equal([':30001@17001 master', ':8001@17001 myself,slave']);
+    expect(flagsAt(asSlave)).to.deep.equal([':30001@17001 myself,master']);
+  });
+
   it('says who is late and who is dead', () => {
     const lines = bulkText(ask('NODES', viewOf([slave(1), slave(2, 'suspect'), slave(3, 'dead')], []))).split(
       '\n',

@@ -53,6 +53,15 @@ describe('KEYRANGE', () => {
     );
   });
 
+  it('names the ports that CLUSTER SLOTS names', () => {
+    const records = [
+      { ...slave(1), nodePort: 9 },
+      { ...slave(2), announcedPort: 30_001 },
+    ];
+    const view = { ...usual, slaves: new Map(records.map((record) => [record.id, record])) };
+    expect(ask('KEYRANGE', view)).to.include('10.0.0.1:9 s1').and.include('10.0.0.1:30001 s2');
+  });
+
   it('lists what nobody was given with nobody, in either dialect', () => {
     const view = viewOf(heldBy(), heldBy(), heldBy(1), heldBy());
     expect(ask('keyrange', view)).to.equal(
