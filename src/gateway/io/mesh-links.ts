@@ -27,6 +27,7 @@ import { slaveIn } from '../../redis/mesh/machines.ts';
 import { GATEWAY_TIMEOUT_MS, type Link } from '../../redis/mesh/mesh.ts';
 import { PubSub, type PubSubOptions } from '../../redis/frontend/pubsub/pubsub.ts';
 import { dialListOf, type DialAddress } from '../dial-list.ts';
+import { RecentGateways } from '../recent-gateways.ts';
 import { KEEP_ALIVE_MS, SlaveConnections } from './slave-connections.ts';
 
 /**
@@ -67,8 +68,8 @@ export class MeshLinks {
   readonly #gatewaysExpected: () => number;
   readonly #connections: SlaveConnections<string>;
   readonly #links = new Map<string, Link>();
+  readonly #gateways = new RecentGateways(idleClock, () => this.#dial());
   #view: View | undefined;
-  #gateways: ReadonlyMap<string, Address> = new Map();
   #isClosed = false;
 
   constructor({ name, machine, scriptCache, settings, secret, log, gateways, busyAt }: MeshLinksOptions) {
@@ -110,7 +111,7 @@ export class MeshLinks {
 
   /** Connects to the gateways of the other coordination servers. The map's keys are their names in the mesh. */
   followGateways(gateways: ReadonlyMap<string, Address>): void {
-    this.#gateways = gateways;
+    this.#gateways.follow(gateways);
     this.#dial();
   }
 
@@ -133,7 +134,7 @@ export class MeshLinks {
 
   #displayNameOf(peer: string): string {
     if (!peer.startsWith(GATEWAY)) return slaveIn(peer);
-    const address = this.#gateways.get(peer);
+    const address = this.#gateways.all.get(peer);
     return address === undefined ? 'a gateway' : formatAddress(address);
   }
 
@@ -142,10 +143,11 @@ export class MeshLinks {
     const places = new Map<string, DialAddress>();
     for (const [id, place] of this.#view === undefined ? [] : dialListOf(this.#view))
       places.set(meshNameOfSlave(id, place.nonce), place);
-    for (const [name, address] of this.#gateways) places.set(name, { ...address, nonce: name });
+    for (const [name, address] of this.#gateways.all) places.set(name, { ...address, nonce: name });
     places.delete(this.#name);
     const slaveMs = (this.#view?.settings.scriptTimeLimitMs ?? BUSY_THRESHOLD_MS) + SLAVE_SLACK_MS;
-    const timeoutMsOf = (name: string): number => (this.#gateways.has(name) ? GATEWAY_TIMEOUT_MS : slaveMs);
+    const timeoutMsOf = (name: string): number =>
+      this.#gateways.all.has(name) ? GATEWAY_TIMEOUT_MS : slaveMs;
     this.#connections.follow(places);
     this.pubsub.mesh.follow(new Map([...places.keys()].map((name) => [name, timeoutMsOf(name)])));
   }

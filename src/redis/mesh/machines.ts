@@ -51,7 +51,7 @@ export interface Participant {
 }
 
 /** The slave of this process. It asks nothing, and also answers the requests of the gateway in its own process. */
-export interface NodeParticipant {
+export interface NodeParticipant extends Pick<Participant, 'allShared'> {
   /** Nil if the request is not for slaves. */
   replyTo(args: readonly Buffer[]): Reply;
   heard(item: Item): void;
@@ -104,7 +104,11 @@ export class Machines {
 
   /** The items to send to a newly connected peer. */
   get items(): readonly Item[] {
-    return this.#takesPart ? [itemOf('clients'), ...(this.#participant?.allShared() ?? [])] : [];
+    return this.#takesPart ? [itemOf('clients'), ...this.#allShared] : [];
+  }
+
+  get #allShared(): readonly Item[] {
+    return [...(this.#participant?.allShared() ?? []), ...(this.#node?.allShared() ?? [])];
   }
 
   get #takesPart(): boolean {
@@ -198,7 +202,7 @@ export class Machines {
   }
 
   #onJoined(machine: string): void {
-    for (const item of this.#participant?.allShared() ?? []) this.tell(machine, item);
+    for (const item of this.#allShared) this.tell(machine, item);
   }
 
   #forget(machine: string): void {

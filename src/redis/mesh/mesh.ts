@@ -44,6 +44,12 @@ export const TICK_MS = 100;
  */
 export const GATEWAY_TIMEOUT_MS = 2_000;
 
+/**
+ * How long a gateway that has fallen silent still counts as possibly alive. Nobody declares a gateway dead, so without
+ * a limit a vanished host would make commands such as CLIENT LIST fail for ever.
+ */
+export const MISSING_MS_MAX = 30_000;
+
 /** The timeout for an unlisted peer that has no link. If it is alive, it redials at once. */
 const REDIAL_MS_MAX = 500;
 
@@ -132,6 +138,11 @@ export class Mesh {
   readonly #present = new Set<Peer>();
   /** The expected servers, each with its silence timeout in ms. */
   #listed: ReadonlyMap<string, number> = NO_LIST;
+  /**
+   * The unlisted peers that were dropped while a link was open, each with the ms for which it still counts as living.
+   * The links of a process that ends are closed by its operating system.
+   */
+  readonly #missing = new Map<string, number>();
   #number = 0;
   #isFlushDue = false;
   #isTickDue = false;
@@ -160,7 +171,7 @@ export class Mesh {
   /** The names of the peers that may be alive, including dropped ones. */
   get living(): readonly string[] {
     const listed = [...this.#listed.keys()].filter((name) => this.#peers.get(name)?.isRefused !== true);
-    return [...new Set([...this.peers, ...listed])];
+    return [...new Set([...this.peers, ...listed, ...this.#missing.keys()])];
   }
 
   hasTableOf(name: string): boolean {
@@ -181,7 +192,10 @@ export class Mesh {
   follow(listed: ReadonlyMap<string, number>): void {
     const before = this.#listed;
     this.#listed = listed;
-    for (const name of listed.keys()) if (!this.#peers.has(name)) this.#meet(name);
+    for (const name of listed.keys()) {
+      this.#missing.delete(name);
+      if (!this.#peers.has(name)) this.#meet(name);
+    }
     for (const peer of [...this.#present])
       if (before.has(peer.name) && !listed.has(peer.name)) this.#drop(peer, 'it has left the cluster');
     this.#events.met();
@@ -336,6 +350,7 @@ export class Mesh {
     peer.isRefused = false;
     peer.silentMs = 0;
     this.#present.add(peer);
+    this.#missing.delete(peer.name);
     for (const item of this.#recent.missedAfter(peer.missedAfter ?? 0)) this.#add(peer, this.#numbered(item));
     this.#sendTable(peer, arg);
     peer.toldUpTo = this.#number;
@@ -434,7 +449,7 @@ export class Mesh {
   #flush(peer: Peer): void {
     const { stream } = peer;
     if (stream === undefined) return;
-    if (stream.bytes > scaledToMemory(BEHIND_BYTES_MAX)) return this.#drop(peer, 'it is too far behind');
+    if (stream.bytes > scaledToMemory(BEHIND_BYTES_MAX)) return this.#dropSlow(peer, 'it is too far behind');
     // A link may close while it is written to.
     for (let link = peer.links.at(-1); link !== undefined; link = peer.links.at(-1)) {
       const items = stream.take();
@@ -445,10 +460,11 @@ export class Mesh {
   }
 
   #tickLater(): void {
-    if (this.#isTickDue || ![...this.#present].some(isAwaited)) return;
+    if (this.#isTickDue || (this.#missing.size === 0 && ![...this.#present].some(isAwaited))) return;
     this.#isTickDue = true;
     this.#events.after(TICK_MS, () => {
       this.#isTickDue = false;
+      this.#ageMissing();
       for (const peer of [...this.#present]) this.#onTick(peer);
       this.#tickLater();
     });
@@ -460,7 +476,21 @@ export class Mesh {
     const timeoutMs = this.#events.isBusy(peer.name)
       ? BUSY_WAIT_MS_MAX
       : (this.#listed.get(peer.name) ?? unlisted);
-    if (peer.silentMs > timeoutMs) this.#drop(peer, `it has not answered for ${timeoutMs} ms`);
+    if (peer.silentMs > timeoutMs) this.#dropSlow(peer, `it has not answered for ${timeoutMs} ms`);
+  }
+
+  #ageMissing(): void {
+    const { size } = this.#missing;
+    for (const [name, leftMs] of this.#missing)
+      if (leftMs > TICK_MS) this.#missing.set(name, leftMs - TICK_MS);
+      else this.#missing.delete(name);
+    if (this.#missing.size < size) this.#events.met();
+  }
+
+  #dropSlow(peer: Peer, why: string): void {
+    if (peer.links.length > 0 && !this.#listed.has(peer.name)) this.#missing.set(peer.name, MISSING_MS_MAX);
+    this.#drop(peer, why);
+    this.#tickLater();
   }
 
   #drop(peer: Peer, why: string): void {

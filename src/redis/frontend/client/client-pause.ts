@@ -61,6 +61,11 @@ export class ClientPause {
     return { leftMs, isForAll: this.#isForAll };
   }
 
+  /** A separate pause on the same clock, which is not in force yet. */
+  another(): ClientPause {
+    return new ClientPause(this.#deps, this.#scripts);
+  }
+
   /** Replaces the local pause state with that of another server. */
   adopt({ leftMs, isForAll }: PauseState): void {
     this.unpause();

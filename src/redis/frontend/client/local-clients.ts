@@ -33,6 +33,10 @@ export class LocalClients implements NodeParticipant {
     return Number(session !== undefined && this.#dispatcher.blocked.isWaiting(session));
   }
 
+  allShared(): readonly Item[] {
+    return [this.pause.relayedItem];
+  }
+
   heard(item: Item): void {
     if (item.kind === 'pause') this.pause.heard(item);
   }

@@ -88,12 +88,12 @@ export class OtherClients {
   /** A starting server does not know yet whom to ask, so it would report success for its own clients alone. */
   #awaitsStart({ connection, transaction }: Client, command: Queued): boolean {
     const { pubsub } = this.#dispatcher;
-    if (!pubsub.isStarting) return false;
+    if (!pubsub.isMeeting) return false;
     const commands = command.spec.name === 'exec' ? transaction.queued : [command];
     if (!commands.some((one) => this.#spreadIn(one) !== undefined || targetOf(one) !== undefined))
       return false;
     const suspended = suspend(connection);
-    pubsub.whenStarted(() => suspended.resume());
+    pubsub.whenMet(() => suspended.resume());
     return true;
   }
 

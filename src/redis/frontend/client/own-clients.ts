@@ -59,7 +59,7 @@ export class OwnClients implements Participant {
     dispatcher.tracking.trackingClients.remoteTargetOf = (id) => this.redirects.targetOf(id);
     dispatcher.subscribers.monitors.isShared = sharesReports;
     dispatcher.pubsub.machines.join(this);
-    if (dispatcher.pubsub.isStarting) dispatcher.pubsub.whenStarted(dispatcher.pause.awaitOthers());
+    if (dispatcher.pubsub.isMeeting) dispatcher.pubsub.whenMet(dispatcher.pause.awaitOthers());
   }
 
   get sharesReports(): boolean {

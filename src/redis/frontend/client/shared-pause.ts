@@ -1,6 +1,6 @@
 /**
- * The version of CLIENT PAUSE in a cluster (protocol, M6). Gateways send their pause state to each server that they
- * meet. Every PAUSE and UNPAUSE raises the version, so that a gateway that missed an UNPAUSE cannot reinstate the pause.
+ * The version of CLIENT PAUSE in a cluster (protocol, M6). Servers send the pause state to each server that they
+ * meet. Every PAUSE and UNPAUSE raises the version, so that a server that missed an UNPAUSE cannot reinstate the pause.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { type Item, itemOf, numberIn } from '../../mesh/frames.ts';
@@ -11,14 +11,26 @@ const isAboutPause = (arg: Buffer = EMPTY): boolean => isKeyword(arg, 'pause') |
 
 export class SharedPause {
   readonly #pause: ClientPause;
+  /** The pause that gateways have ordered. A slave's own CLIENT PAUSE and UNPAUSE concern no other server. */
+  readonly #ordered: ClientPause;
   #version = 0;
 
   constructor(pause: ClientPause) {
     this.#pause = pause;
+    this.#ordered = pause.another();
   }
 
+  /** What a gateway sends. */
   get item(): Item {
-    const { leftMs, isForAll } = this.#pause.state;
+    return this.#itemOf(this.#pause);
+  }
+
+  /** What a slave sends, so that a pause outlasts a restart of all gateways. */
+  get relayedItem(): Item {
+    return this.#itemOf(this.#ordered);
+  }
+
+  #itemOf({ state: { leftMs, isForAll } }: ClientPause): Item {
     return itemOf('pause', `${this.#version}`, `${leftMs} ${isForAll ? 'all' : 'write'}`);
   }
 
@@ -32,8 +44,12 @@ export class SharedPause {
   }
 
   /** Notes another server's CLIENT command, which has the version in place of its name. */
-  noteCommand([version = EMPTY, subcommand]: readonly Buffer[]): void {
-    if (isAboutPause(subcommand)) this.#version = Math.max(this.#version, numberIn(version) ?? 0);
+  noteCommand(args: readonly Buffer[]): void {
+    const [version = EMPTY, subcommand = EMPTY] = args;
+    if (!isAboutPause(subcommand)) return;
+    this.#version = Math.max(this.#version, numberIn(version) ?? 0);
+    if (isKeyword(subcommand, 'pause')) this.#ordered.pause(args);
+    else this.#ordered.unpause();
   }
 
   heard({ name, value }: Item): void {
@@ -41,6 +57,7 @@ export class SharedPause {
     if (version <= this.#version) return;
     this.#version = version;
     const [leftMs, mode] = value.toString('latin1').split(' ');
-    this.#pause.adopt({ leftMs: Number(leftMs), isForAll: mode === 'all' });
+    for (const pause of [this.#pause, this.#ordered])
+      pause.adopt({ leftMs: Number(leftMs), isForAll: mode === 'all' });
   }
 }

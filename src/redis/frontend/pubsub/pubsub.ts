@@ -27,6 +27,12 @@ import { SharedUsers } from '../../mesh/shared-users.ts';
 /** The maximum size of the newest scripts that are sent to a server when it connects. */
 const SCRIPT_BYTES_MAX = 8 << 20;
 
+/**
+ * How long a starting gateway holds writes back for servers that it knows but has not met. A busy slave may stay silent
+ * for minutes, and any other server tells of a pause as well.
+ */
+const MEETING_MS_MAX = 1_000;
+
 /** The item name that marks a script from `SCRIPT LOAD`. */
 const LOADED = 'loaded';
 
@@ -70,6 +76,8 @@ export class PubSub {
   readonly #options: PubSubOptions;
   /** The callbacks that wait for startup to finish; undefined when the process is not starting. */
   #starting: (() => void)[] | undefined;
+  /** Like `#starting`, for callbacks that wait for a silent server only briefly. */
+  #meeting: (() => void)[] | undefined;
   #isListKnown = (): boolean => true;
   readonly #settings: SharedSettings;
 
@@ -121,9 +129,15 @@ export class PubSub {
     return this.#starting !== undefined;
   }
 
+  /** Like `isStarting`, but false `MEETING_MS_MAX` after `expectNoMore` at the latest. */
+  get isMeeting(): boolean {
+    return this.#meeting !== undefined;
+  }
+
   /** Begins the startup phase, which lasts until this server knows the list of servers and has synced with them. */
   expectPeers(isListKnown: () => boolean): void {
     this.#starting = [];
+    this.#meeting = [];
     this.#isListKnown = isListKnown;
   }
 
@@ -131,6 +145,12 @@ export class PubSub {
   expectNoMore(): void {
     this.#isListKnown = () => true;
     this.#lookIfStarted();
+    if (this.isMeeting) this.#options.after(MEETING_MS_MAX, () => this.#endMeeting());
+  }
+
+  whenMet(then: () => void): void {
+    if (this.#meeting === undefined) then();
+    else this.#meeting.push(then);
   }
 
   whenStarted(then: () => void): void {
@@ -219,6 +239,13 @@ export class PubSub {
     const waiting = this.#starting;
     if (waiting === undefined || !this.#isListKnown() || !this.mesh.isComplete) return;
     this.#starting = undefined;
+    this.#endMeeting();
+    for (const then of waiting) then();
+  }
+
+  #endMeeting(): void {
+    const waiting = this.#meeting ?? [];
+    this.#meeting = undefined;
     for (const then of waiting) then();
   }
 }

@@ -3,6 +3,8 @@ import { expect } from 'chai';
 
 import { LocalClients } from '../../../../src/redis/frontend/client/local-clients.ts';
 import { type Client, Dispatcher } from '../../../../src/redis/frontend/session/dispatcher.ts';
+import { itemOf } from '../../../../src/redis/mesh/frames.ts';
+import { GATEWAY_TIMEOUT_MS, MISSING_MS_MAX, TICK_MS } from '../../../../src/redis/mesh/mesh.ts';
 import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
 import { dispatcherOptionsOf } from '../../../support/fakes/dispatcher-options.ts';
 import { HandClock } from '../../../support/fakes/hand-clock.ts';
@@ -92,6 +94,70 @@ describe('the clients of a ring', () => {
     expect([ask(writer, 'GET k', 'SET k v'), ask(killer, 'CLIENT KILL ID 1')]).to.deep.equal(['+OK', '']);
     world.connect();
     expect([ask(writer), ask(killer)]).to.deep.equal(['+OK', ':1']);
+  });
+
+  it('write at a starting gateway although a slave stays silent, which CLIENT KILL names', () => {
+    const [server, silent] = [world.start(), world.servers[2]];
+    server.pubsub.expectPeers(() => true);
+    server.busy.add(silent.name);
+    const starting = gatewayIn(server);
+    world.inform(server, 10_000);
+    for (const other of world.servers.slice(0, 2)) world.dial(server, other);
+    server.pubsub.expectNoMore();
+    const [writer, killer] = [at(starting, 2), at(starting, 3)];
+    expect([ask(writer, 'SET k v'), ask(killer, 'CLIENT KILL ID 9')]).to.deep.equal(['', '']);
+    world.pass(TICK_MS);
+    expect([ask(writer), ask(killer), server.pubsub.isStarting]).to.deep.equal(['+OK', '', true]);
+    world.pass(TICK_MS);
+    expect(ask(killer)).to.match(/^-UNCERTAIN .*no answer from s2/);
+  });
+
+  function restartedGateway(): Dispatcher<Client> {
+    for (const server of world.servers.slice(0, 2)) server.isAlive = false;
+    const gateway = gatewayIn(world.start());
+    world.connect();
+    return gateway;
+  }
+
+  it('stay paused through a restart of all gateways', () => {
+    ask(admin, 'CLIENT PAUSE 9000 WRITE');
+    expect(ask(at(restartedGateway(), 2), 'SET k v')).to.equal('');
+  });
+
+  it("are not paused at a new gateway by a slave's own pause", () => {
+    ask(admin, 'CLIENT PAUSE 9000 WRITE', 'CLIENT UNPAUSE');
+    expect(ask(at(slave, 3), 'CLIENT PAUSE 9000 WRITE')).to.equal('+OK');
+    expect(ask(at(restartedGateway(), 2), 'SET k v')).to.equal('+OK');
+  });
+
+  describe('with a gateway that is not listed', () => {
+    let unlisted: Server;
+
+    beforeEach(() => {
+      unlisted = world.start();
+      gatewayIn(unlisted);
+      world.dial(unlisted, world.servers[0]);
+      world.settle();
+      unlisted.isAlive = false;
+    });
+
+    function killedAfter(ms: number): string {
+      world.servers[0].pubsub.mesh.share(itemOf('unknown'));
+      world.pass(ms);
+      const heard = ask(admin, 'CLIENT KILL TYPE pubsub');
+      world.pass(TICK_MS);
+      return heard + ask(admin);
+    }
+
+    it('may not all be killed while it is silent, for a bounded time', () => {
+      expect(killedAfter(2 * GATEWAY_TIMEOUT_MS)).to.match(/^-UNCERTAIN .*no answer from s3/);
+      expect(killedAfter(MISSING_MS_MAX)).to.equal(':0');
+    });
+
+    it('are all killed once it has ended, which closes its links', () => {
+      world.ends.find(({ peer }) => peer === unlisted)?.close();
+      expect(killedAfter(GATEWAY_TIMEOUT_MS)).to.equal(':0');
+    });
   });
 
   it('are counted by INFO and HOTKEYS at their own server', () => {
