@@ -38,6 +38,16 @@ export interface Submitted {
   end(result: Result): void;
 }
 
+/** The unanswered batch. */
+interface Flying {
+  readonly number: number;
+  readonly sentAt: Instant;
+  /** Those that only read are left out once the batch's fate is unknown. */
+  jobs: readonly (Submitted | undefined)[];
+  /** The places of the jobs that were given up. */
+  readonly recalled: Set<number>;
+}
+
 export type BatchesHost = Pick<ScatterGatherHost, 'expect' | 'ask'> & Pick<GatewayHost, 'feed'>;
 
 export interface BatchesOptions extends CommitGroupOptions {
@@ -58,6 +68,9 @@ const BATCH_MAX = { bytes: 4 << 20, pieces: 8_192 };
 
 /** Jobs do not wait for the rest of their commit group once they have this many pieces. */
 const GROUP_PIECES_MAX = 2_048;
+
+/** A recall can be lost with its link, so it is repeated until the batch is answered. */
+const RECALL_EVERY_MS = 20;
 
 const POSTPONED: Result = { kind: 'postponed' };
 
@@ -80,10 +93,7 @@ export class Batches {
   /** Whether all queued jobs belong to the commit group, and so may wait for its other members (W18). */
   #mayWait = true;
   #number = 0;
-  /** The unanswered batch. Its jobs that only read are left out once its fate is unknown. */
-  #flying:
-    | { readonly number: number; readonly sentAt: Instant; jobs: readonly (Submitted | undefined)[] }
-    | undefined;
+  #flying: Flying | undefined;
   /** Whether partition 0 may keep a large answer, which an empty batch then replaces. */
   #hasLargeAnswer = false;
   #isWatching = false;
@@ -124,10 +134,22 @@ export class Batches {
 
   /** Tells the conductor of the client's job in the unanswered batch. The batch's own link waits for its answer. */
   recall(client: number): void {
-    const place =
-      this.#flying?.jobs.findIndex((job) => job?.client === client && !job.drafted.job.isRead) ?? -1;
-    if (place === -1) return;
-    const bytes = encodeCommand(['PIAZZA', 'RECALL', `${this.#number}`, `${place}`]);
+    const flying = this.#flying;
+    const place = flying?.jobs.findIndex((job) => job?.client === client && !job.drafted.job.isRead) ?? -1;
+    if (flying === undefined || place === -1 || flying.recalled.has(place)) return;
+    flying.recalled.add(place);
+    if (flying.recalled.size === 1) this.#repeatRecalls(flying);
+    else this.#sendRecall(flying, [place]);
+  }
+
+  #repeatRecalls(flying: Flying): void {
+    if (this.#flying !== flying) return;
+    this.#sendRecall(flying, [...flying.recalled]);
+    this.#options.clock.after(RECALL_EVERY_MS, () => this.#repeatRecalls(flying));
+  }
+
+  #sendRecall({ number }: Flying, places: readonly number[]): void {
+    const bytes = encodeCommand(['PIAZZA', 'RECALL', `${number}`, ...places.map(String)]);
     this.#host.feed({ kind: 'tell', partition: CONDUCTING, bytes });
   }
 
@@ -175,7 +197,12 @@ export class Batches {
     this.#mayWait = this.#queue.length === 0;
     this.#group.release();
     this.#hasLargeAnswer &&= !isLogged(jobs);
-    this.#flying = { number: (this.#number += 1), sentAt: this.#options.clock.now(), jobs };
+    this.#flying = {
+      number: (this.#number += 1),
+      sentAt: this.#options.clock.now(),
+      jobs,
+      recalled: new Set(),
+    };
     this.#send(jobs, (reply) => this.#onReply(reply));
   }
 

@@ -82,6 +82,8 @@ export type Run =
       readonly kind: 'read';
       readonly read: Read;
       readonly awaitsWrites?: true;
+      /** A WATCH waits for every lock on its keys, also for one that other reads pass. */
+      readonly isWatch?: true;
       readonly awaitsLocks?: true;
       readonly step?: undefined;
     }

@@ -121,8 +121,8 @@ export const holds: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/serving/requests/write-admission.ts',
-        find: ' && !holdsKeys(replica, request)',
-        replace: '',
+        find: "room === 'later' && !holdsKeys(replica, request)",
+        replace: "room === 'later'",
       },
     ],
   },

@@ -98,4 +98,18 @@ export const longRounds: readonly Bug[] = [
       },
     ],
   },
+  {
+    name: 'recall-is-sent-once',
+    rule: 'Y2',
+    leavesOut: "A recall is lost with its link, and the job overwrites its client's later write.",
+    test: SCENES,
+    isOfTransactions: true,
+    edits: [
+      {
+        file: 'src/gateway/waves/batches.ts',
+        find: '() => this.#repeatRecalls(flying)',
+        replace: '() => undefined',
+      },
+    ],
+  },
 ];

@@ -256,8 +256,8 @@ export const rounds: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/serving/conductor/attempt.ts',
-        find: 'if (!mayWrite) yield* confirm(context, tangled);',
-        replace: '',
+        find: 'if (!sealsReads) yield* confirm(',
+        replace: 'if (!sealsReads && mayWrite) yield* confirm(',
       },
     ],
   },
@@ -268,7 +268,7 @@ export const rounds: readonly Bug[] = [
     test: SCENES,
     isOfTransactions: true,
     edits: [
-      { file: 'src/slave/serving/conductor/attempt.ts', find: '(tangled?.unsettled ?? [])', replace: '[]' },
+      { file: 'src/slave/serving/conductor/attempt.ts', find: 'tangled?.unsettled ?? []', replace: '[]' },
     ],
   },
   {
@@ -334,8 +334,8 @@ export const rounds: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/serving/conductor/attempt.ts',
-        find: 'const held = mayWrite ? round.steps.keys() :',
-        replace: 'const held = mayWrite ? [] :',
+        find: 'if (!sealsReads) yield* confirm(',
+        replace: 'if (!mayWrite) yield* confirm(',
       },
     ],
   },

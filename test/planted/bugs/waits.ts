@@ -77,8 +77,8 @@ export const waits: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/serving/transactions/transactions.ts',
-        find: ', awaitsWrites: true }',
-        replace: ' }',
+        find: ' awaitsWrites: true,',
+        replace: '',
       },
     ],
   },

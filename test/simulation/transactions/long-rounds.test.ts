@@ -66,6 +66,16 @@ describe('a job that is given up', () => {
     expect([long.call.wait(), abandonedIn(scene)]).to.deep.equal(['done', 0]);
   });
 
+  it('does not run if its recall was lost with a link', () => {
+    const scene = new Scene();
+    const long = longScript(scene);
+    giveUp(scene, (wire) => {
+      scene.ring.gateways[1].openLink(scene.ring.conductor.id).lose();
+      wire.close();
+    });
+    expectNotRun(scene, long.end);
+  });
+
   it('does not run if its gateway has died', () => {
     const scene = new Scene();
     const long = longScript(scene);

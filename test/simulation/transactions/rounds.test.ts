@@ -334,23 +334,35 @@ describe('a round that counts all keys and writes', () => {
     expect(call.wait()).to.deep.equal([2, 'OK']);
   });
 
+  it('begins anew if a hold has ended before another partition was sealed', () => {
+    const scene = new Scene();
+    const { a, b } = scene;
+    const run = scene.hold('run', b);
+    const call = scene.send(1, ...multi(['DBSIZE'], ['SET', b, 1]));
+    scene.dropHold(a);
+    expect(scene.send(0, ['SET', a, 1]).reply).to.equal('OK');
+    run.release();
+    expect(call.wait()).to.deep.equal([1, 'OK']);
+  });
+
   it('leaves other keys available, and those that it only reads readable, while partition 0 is lost', () => {
     const scene = new Scene();
     const { a, b, ring } = scene;
     const lost = ring.membersOf(scene.besideLedger);
     const kept = [a, b].find((key) => !lost.includes(scene.ownerOf(key)));
     const [read, other] = [`{${kept}}read`, `{${kept}}other`];
+    const document = `{${kept}}document`;
     scene.say('MSET', read, 'r', other, 'o');
+    scene.say('JSON.SET', document, '$', 1);
     scene.hold('header', kept);
-    expect(scene.send(0, ...multi(['DBSIZE'], ['GET', read], ['MSET', a, 1, b, 1])).wait()).to.deep.equal([
-      2,
-      'r',
-      'OK',
-    ]);
+    expect(
+      scene.send(0, ...multi(['DBSIZE'], ['GET', read], ['JSON.GET', document], ['MSET', a, 1, b, 1])).wait(),
+    ).to.deep.equal([3, 'r', '1', 'OK']);
     for (const slave of lost) ring.cluster.crashSlave(slave);
     ring.pass(5_000);
     expect([scene.say('GET', other), scene.say('GET', read)]).to.deep.equal(['o', 'r']);
     expect(scene.send(0, ['SET', other, 'new'], ['GET', read]).replies).to.deep.equal(['OK', 'r']);
+    expect(scene.say('JSON.GET', document)).to.equal('1');
     const lone = scene.send(scene.ownerOf(kept), ['SET', other, 'newer'], ['GET', read]);
     expect(lone.replies).to.deep.equal(['OK', 'r']);
     for (const command of [

@@ -144,16 +144,17 @@ describe('a gateway whose turn is long, but no standstill', () => {
     try {
       const gateway = { host: HOST, port: cluster.ports.port };
       const owner = { host: HOST, port: (await cluster.where('state')).owner.port };
-      const known = await sent(gateway, 'PING\r\n');
-      await once(known, 'data');
+      const [known, resetting] = [await sent(gateway, 'PING\r\n'), await sent(gateway, 'PING\r\n')];
+      await Promise.all([once(known, 'data'), once(resetting, 'data')]);
       cluster.coordination.signal('SIGSTOP');
-      known.write('SET state running\r\n');
+      for (const socket of [known, resetting]) socket.write('SET state running\r\n');
       const queued = await sent(gateway, 'SET state running\r\nSET other running\r\n');
       const muted = await sent(gateway, 'CLIENT REPLY OFF\r\nSET muted 1\r\n');
       await once(connect(gateway).end('SET forgotten 1\r\n').resume(), 'finish');
       // eslint-disable-next-line eslint-js/no-restricted-syntax -- The clients must wait long enough to have given up.
       await pause(2 * GIVEN_UP_MS);
       for (const socket of [known, queued, muted]) socket.destroy();
+      resetting.resetAndDestroy();
       await eventually(owner, 'SET state done', 'OK');
       cluster.coordination.signal('SIGCONT');
       await eventually(gateway, 'MGET forgotten muted', '1,1');

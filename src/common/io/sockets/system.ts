@@ -64,6 +64,7 @@ const UV_POLL = 8;
  */
 const TCP_INFO = [6, 11] as const;
 const INFO = { state: 0, lastDataSent: 44, lastDataReceived: 52, lastAckReceived: 56, bytes: 60 };
+const CLOSED = 7;
 const CLOSE_WAIT = 8;
 
 /** The size of `struct sockaddr_in6`, which is larger than its IPv4 counterpart. */
@@ -278,12 +279,15 @@ export class SystemCalls {
   silenceBeforeEndMs(file: number): number | undefined {
     const info = Buffer.alloc(INFO.bytes);
     const isKnown = this.#getOption(file, ...TCP_INFO, info, new Int32Array([info.length])) === 0;
-    if (!isKnown || info[INFO.state] !== CLOSE_WAIT) return undefined;
+    const state = isKnown ? info[INFO.state] : undefined;
+    if (state !== CLOSE_WAIT && state !== CLOSED) return undefined;
     const sinceDataMs = Math.min(
       info.readUInt32LE(INFO.lastDataSent),
       info.readUInt32LE(INFO.lastDataReceived),
     );
-    return Math.max(0, sinceDataMs - info.readUInt32LE(INFO.lastAckReceived));
+    return state === CLOSED
+      ? sinceDataMs
+      : Math.max(0, sinceDataMs - info.readUInt32LE(INFO.lastAckReceived));
   }
 
   /** The name of the error with which the last call has failed. */

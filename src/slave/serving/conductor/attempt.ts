@@ -2,7 +2,7 @@
  * One round up to its decision (protocol, Y4, Y5 and Y8).
  *
  *     tangled jobs run here ─► the last step: effects and plain commands ─┬─► sealed
- *                                                                         └─► if nothing writes: held ─► confirmed
+ *                                                                         └─► not all reads are sealed ─► confirmed
  */
 import { fault } from '../../../common/fault.ts';
 import type { Partition } from '../../../common/ids.ts';
@@ -82,41 +82,55 @@ const usesIn = (tangled: Work['tangled'], partition: Partition): readonly KeyUse
   tangled?.usesIn(partition) ?? [];
 
 /** Returns the partitions that have a seal. */
-function* end(context: RoundContext, work: Work): Task<readonly Partition[]> {
+function* end(context: RoundContext, { tangled, plain, results }: Work): Task<readonly Partition[]> {
   const { owners, round } = context;
-  const { tangled, plain, results } = work;
   const written: ReadonlyMap<Partition, TangledWork> =
     tangled === undefined ? new Map() : yield* tangled.handOver();
   const mayWrite = written.size > 0 || plain.mayWrite;
-  const orders = new Map<Partition, Run>();
-  const held = mayWrite ? round.steps.keys() : (tangled?.unsettled ?? []);
-  for (const partition of new Set([...held, ...written.keys(), ...plain.pieces.keys()]))
-    orders.set(partition, lastStepOf(work, partition, { mayWrite, written: written.get(partition) }));
+  // A round seals what it has read, unless that is all keys, or it writes nothing. It then has its holds confirmed.
+  const sealsReads = mayWrite && tangled?.holdsAllKeys !== true;
+  const named = [...written.keys(), ...plain.pieces.keys()];
+  const sealed = new Set(sealsReads ? [...round.steps.keys(), ...named] : mayWrite ? named : []);
+  const orders = new Map<Partition, Order>();
+  for (const partition of new Set([...sealed, ...unsettledOf(tangled), ...named]))
+    orders.set(partition, lastStepOf({ tangled, plain, results }, partition, { sealed, written }));
   plain.gather(yield* owners.ask(round, orders, plain.bytes + (tangled?.writtenBytes ?? 0)), results);
-  if (!mayWrite) yield* confirm(context, tangled);
-  return [...orders.keys()].filter((partition) => orders.get(partition)?.isSealed);
+  if (!sealsReads) yield* confirm(context, tangled, sealed);
+  return [...sealed];
 }
+
+const unsettledOf = (tangled: Work['tangled']): Iterable<Partition> => tangled?.unsettled ?? [];
 
 function lastStepOf(
   { tangled, plain }: Work,
   partition: Partition,
-  { mayWrite, written }: { readonly mayWrite: boolean; readonly written: TangledWork | undefined },
+  {
+    sealed,
+    written,
+  }: { readonly sealed: ReadonlySet<Partition>; readonly written: ReadonlyMap<Partition, TangledWork> },
 ): Run {
-  const uses = mayWrite ? usesIn(tangled, partition) : [];
-  const pieces = plain.pieces.get(partition) ?? [];
-  // While all keys are held, this step takes no new lock. So a partition that was only counted just confirms its hold.
-  const isNamed = written !== undefined || pieces.length + uses.length > 0;
-  const isSealed = mayWrite && (isNamed || tangled?.holdsAllKeys !== true);
-  return { kind: 'run', isSealed, tangled: written, uses, pieces };
+  const isSealed = sealed.has(partition);
+  const uses = isSealed ? usesIn(tangled, partition) : [];
+  return {
+    kind: 'run',
+    isSealed,
+    tangled: written.get(partition),
+    uses,
+    pieces: plain.pieces.get(partition) ?? [],
+  };
 }
 
-/** Ends a round that has only read: every owner says that its hold has lasted. */
-function* confirm({ owners, round }: RoundContext, tangled: Work['tangled']): Task {
+/** Every owner says that its hold has lasted until now, when all seals are committed. */
+function* confirm(
+  { owners, round }: RoundContext,
+  tangled: Work['tangled'],
+  sealed: ReadonlySet<Partition>,
+): Task {
   const orders = new Map<Partition, Order>();
   for (const partition of round.steps.keys())
-    orders.set(partition, { kind: 'confirm', uses: usesIn(tangled, partition) });
+    orders.set(partition, { kind: 'confirm', uses: sealed.has(partition) ? [] : usesIn(tangled, partition) });
   yield* owners.ask(round, orders);
-  round.steps.clear();
+  for (const partition of orders.keys()) if (!sealed.has(partition)) round.steps.delete(partition);
 }
 
 function checkSizes({ results }: Results): void {

@@ -112,9 +112,11 @@ export class Conductor {
 
   /** Handles `PIAZZA RECALL`, given its arguments. */
   recall({ order }: Client, args: readonly Buffer[]): Reply {
-    const [number, place] = args.map(numberIn);
-    if (order === undefined || number === undefined || place === undefined) return malformed;
-    this.#recalls.note({ gateway: order.sender.writer, start: order.sender.start, number }, place);
+    const [number, ...places] = args.map(numberIn);
+    if (order === undefined || number === undefined || !places.every((place) => place !== undefined))
+      return malformed;
+    const batch = { gateway: order.sender.writer, start: order.sender.start, number };
+    for (const place of places) this.#recalls.note(batch, place);
     return OK;
   }
 

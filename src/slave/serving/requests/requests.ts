@@ -406,7 +406,7 @@ function evaluateRead(
   const reading = readingOf(request);
   writeSet.lookups = lookupsFor(state, replica, state.host.now, request);
   // A WATCH must not begin before the lock's end, which would count as a write.
-  const watched = reading.run.kind === 'read' && reading.run.awaitsWrites === true ? request.keys : [];
+  const watched = reading.run.kind === 'read' && reading.run.isWatch === true ? request.keys : [];
   const named = lockAmong(
     replica,
     watched.map((key) => writeSet.databaseMap.storedKey(key)),

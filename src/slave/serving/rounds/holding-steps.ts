@@ -91,7 +91,9 @@ function foundBy(doing: Doing, order: Order, transactions: Transactions): Found 
       return readBy(doing, order);
     case 'confirm':
       noteUses(doing, order.uses);
-      doing.replica.prepared.hold = undefined;
+      // The finish of a seal still needs the events that its hold has.
+      if (doing.hold.seal === undefined) doing.replica.prepared.hold = undefined;
+      else doing.hold.hasAllKeys = false;
       return atOnce({ kind: 'ok' });
     case 'header':
     case 'stage':

@@ -70,7 +70,7 @@ export function seal(doing: Doing, { tangled, uses, pieces }: Run): Outcome {
   for (const key of [...hold.keys.list(), ...work.usedKeys]) others.set(key, key);
   if (others.size > 0) for (const { key } of effects) if (!isHidden(key)) others.delete(key);
   const { round } = hold;
-  // A look at all keys needs no seal: every partition was held before this step was sent (Y5).
+  // A look at all keys needs no seal: the hold is confirmed instead (Y8).
   const hasAllKeys = tangled?.databases !== undefined;
   const staged = stagedBy(hold);
   putSeal(doing, { round, hasAllKeys, keys: others.list(), effects, planted: writeSet.planted, staged });

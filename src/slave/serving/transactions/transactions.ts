@@ -152,7 +152,7 @@ export class Transactions {
         client.watches.keep(watch, () => watchedKeys.watch(keys, existsIn(held)));
       return OK;
     };
-    const run = { kind: 'read', read, awaitsWrites: true } as const;
+    const run = { kind: 'read', read, awaitsWrites: true, isWatch: true } as const;
     this.#data.ask(client, { keys, args, run, grows: false, ...place }, finish);
   }
 
