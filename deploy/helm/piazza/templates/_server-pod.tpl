@@ -20,7 +20,7 @@ spec:
   priorityClassName: {{ quote . }}
   {{- end }}
   {{- /* A stop takes as long as its last dump, and the server limits the rest. Karpenter deletes a pod with a long period unasked. */}}
-  {{- $hasLastDump := or $options.save (has "save" (splitList " " (lower (toString (get $options "shutdown-on-sigterm"))))) }}
+  {{- $hasLastDump := or $options.save (has (lower (toString $options.appendonly)) (list "yes" "true")) (has "save" (splitList " " (lower (toString (get $options "shutdown-on-sigterm"))))) }}
   terminationGracePeriodSeconds: {{ add $safeWait (.Values.stopSeconds | default (ternary 3600 30 (not (empty $hasLastDump)))) }}
   affinity:
     podAntiAffinity:
