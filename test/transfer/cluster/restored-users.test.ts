@@ -59,7 +59,7 @@ describe('restore --users', () => {
     const { there, list } = clusterWith(OPEN);
     const kept = await restored(backup, there, ['--users', '--merge', 'keep']);
     expect([kept.status, list()]).to.deep.equal([1, [`user ${OPEN}`]]);
-    expect(kept.err.at(-1)).to.match(/ACL SETUSER default >PASSWORD$/);
+    expect(kept.err.at(-1)).to.equal("the user default needs no password, unlike the backup's: give it one");
 
     const command = (args, options) =>
       args[1] === 'SETUSER' ? Promise.reject(new RefusedError('ERR', 'no')) : there.command(args, options);
@@ -70,7 +70,7 @@ describe('restore --users', () => {
   for (const [present, saved] of [
     [`default on ${OTHER} ${ALL}`, `default off ${ONE} ${ALL}`],
     [`default on ${OTHER} ${ALL}`, `default on ${ONE} ~* &* +@all -flushall`],
-    ['default on nopass ~* +get', `default on ${ONE} ${ALL}`],
+    [`app on ${ONE} ${ALL}`, `app on ${ONE} ~it's:$HOME &* +get`],
     ['app on nopass ~* +get', 'app on ~* +get'],
     [`app on ${ONE} ~a* +get`, `app on ${ONE} ~ab* +get`],
     [`app on ${ONE} ~a* +@all`, `app on ${ONE} %R~a* +@all`],
@@ -79,13 +79,34 @@ describe('restore --users', () => {
     [`app on ${ONE} ~a +get (~b +set)`, `app on ${ONE} ~a +get (~b +get)`],
   ])
     it(`names the command that limits ${present.replace(/#\w+/, '#')} like ${saved.replace(/#\w+/, '#')}`, async () => {
-      const { there, set, list } = clusterWith(present);
+      const { there, set, list } = clusterWith(present, `root on ${ONE} ${ALL}`);
       const { status, err } = await restored(backupWith(saved), there, ['--users']);
       const [, mend] = err.at(-1).split('ACL SETUSER ');
       expect([status, mend.includes('#')]).to.deep.equal([1, false]);
-      set(mend.split(' '));
+      expect(mend, 'each word is quoted for a shell').to.match(/^('[^']*'|\\'| )+$/);
+      set(mend.split(' ').map((word) => word.slice(1, -1).replaceAll(`'\\''`, "'")));
       const mended = clusterWith(...list().map((line) => line.slice('user '.length)));
       expect(await restored(backupWith(saved), mended.there, ['--users'])).to.include({ status: 0 });
+    });
+
+  it('asks for a password that a limited user lacks, without a command', async () => {
+    const { there } = clusterWith('default on nopass ~* +get');
+    const { status, err } = await restored(backupWith(`default on ${ONE} ${ALL}`), there, ['--users']);
+    expect([status, err.at(-1)].join()).to.match(/^1,the user default needs no password.*give it one$/);
+  });
+
+  for (const rules of [`off ${ONE} ${ALL}`, `on ${ALL}`, `on ${ONE} ${ALL} -acl`])
+    it(`leaves somebody who can change users, beside an admin with ${rules.replace(/#\w+/, '#')}`, async () => {
+      const backup = backupWith(`default off nopass ${ALL}`, `admin on ${ONE} ${ALL}`);
+      for (const present of [OPEN, `default on ${OTHER} ${ALL}`]) {
+        const { there, list } = clusterWith(present, `admin ${rules}`);
+        const before = list();
+        const { status, err } = await restored(backup, there, ['--users']);
+        expect([status, list()]).to.deep.equal([1, before]);
+        expect(err.at(-1))
+          .to.match(/nobody.* change users/)
+          .and.not.include("'off'");
+      }
     });
 
   it('takes no offence at other passwords, or at fewer rights', async () => {
