@@ -10,6 +10,7 @@ import { RefusedError } from '../client/errors.ts';
 import { recordOfFound } from '../client/scan-page.ts';
 import { databasesWithKeys, isDisabled, totalOf } from './cluster/databases.ts';
 import { librariesFor, NO_LIBRARIES } from './cluster/dumped-libraries.ts';
+import { redisVersionOf } from './cluster/redis-version.ts';
 import type { Context } from './context.ts';
 import { ExportOutput } from './files/export-output.ts';
 import { leftOut, type Omission, unverified, type WithOmissions } from './omission.ts';
@@ -51,13 +52,14 @@ export async function exportKeys(context: Context, path: string, options: Export
   // Query the cluster before opening the file, so that a refusal leaves no file behind.
   const total = await totalOf(context);
   const libraries = options.hasFunctions ? await librariesFor('export', context) : NO_LIBRARIES;
+  const version = await redisVersionOf(context);
   for (let tries = 1; ; tries += 1) {
     const commands = new SnapshotCommands(context, 0);
     const sink = await context.world.openSink(path, true);
     try {
       const output = new ExportOutput(sink, () => commands.renew());
       const omissions = [...libraries.omissions];
-      await output.begin(libraries.texts);
+      await output.begin(libraries.texts, version);
       await pour(recordsOf(context, { ...options, commands, omissions }), output, {
         progress: new ProgressBar('export', context.world),
         total,

@@ -8,6 +8,7 @@ import { PiazzaError, RefusedError } from '../client/errors.ts';
 import type { Key } from '../common/ids.ts';
 import { invariant } from '../common/invariant.ts';
 import { DamagedText, isUtf8, NOT_UTF8 } from '../common/io/plain-text.ts';
+import { otherVersionOf } from './cluster/redis-version.ts';
 import type { Context, Report, ByteSource } from './context.ts';
 import { ExportTally } from './files/export-marks.ts';
 import { BrokenJson, type FilePlace } from './files/json-splitter.ts';
@@ -32,6 +33,8 @@ export interface ImportedFile {
   readonly source: ByteSource;
   /** The unknown fields that records may have. Any other stops the import. */
   readonly skippedFields: readonly string[];
+  /** Whether search indexes may come into a cluster of another `--redis-version`, with a warning. */
+  readonly mayChangeVersion: boolean;
 }
 
 /** Throws the error of a failed write. */
@@ -49,6 +52,7 @@ class Importer {
   readonly #context: Context;
   readonly #source: ByteSource;
   readonly #skippedFields: readonly string[];
+  readonly #mayChangeVersion: boolean;
   readonly #loader: Loader;
   /** The `search` lines that have been read, but not loaded yet. */
   readonly #catalog: CatalogItem[] = [];
@@ -78,10 +82,11 @@ class Importer {
    */
   readonly #unfinished = new Map<Key, FilePlace>();
 
-  constructor(context: Context, { source, skippedFields }: ImportedFile, loader: Loader) {
+  constructor(context: Context, { source, skippedFields, mayChangeVersion }: ImportedFile, loader: Loader) {
     this.#context = context;
     this.#source = source;
     this.#skippedFields = skippedFields;
+    this.#mayChangeVersion = mayChangeVersion;
     this.#loader = loader;
     this.#progress = new ProgressBar('import', context.world);
   }
@@ -96,6 +101,7 @@ class Importer {
         this.#showProgress();
       }
       if (!(await this.#loadCatalog())) return;
+      await this.#compareVersions();
       const [begun] = this.#unfinished.values();
       if (begun !== undefined)
         this.#complaint = `ends the file, but the value of ${placeText(begun)} lacks its last parts`;
@@ -183,6 +189,14 @@ class Importer {
     for (const { name } of loaded.items.filter(isIndex)) this.#indexes.add(name);
     this.#omissions = [...this.#omissions, ...loaded.omissions];
     return true;
+  }
+
+  async #compareVersions(): Promise<void> {
+    if (this.#indexes.size === 0) return;
+    for (const version of this.#tally.redisVersions) {
+      const other = await otherVersionOf(this.#context, 'the export', version, this.#mayChangeVersion);
+      this.#omissions = [...this.#omissions, ...other];
+    }
   }
 
   /** Passes one line's records to the loader. Returns false if the import must stop. */

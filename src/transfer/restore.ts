@@ -228,14 +228,8 @@ export class Restore {
   async #compareVersions({ mayChangeVersion = false }: RestoreOptions): Promise<void> {
     const version = redisVersionIn(this.#reader.about);
     if (version === undefined || !this.#catalog.some(isIndex)) return;
-    const other = await otherVersionOf(this.#context, this.#name, version);
-    if (other === undefined) return;
-    if (mayChangeVersion) this.#context.world.complain(other.text);
-    else
-      this.#omissions = [
-        ...this.#omissions,
-        { ...other, text: `${other.text}; --other-version accepts that` },
-      ];
+    const other = await otherVersionOf(this.#context, this.#name, version, mayChangeVersion);
+    this.#omissions = [...this.#omissions, ...other];
   }
 
   #withIndexes(keys: number): string {

@@ -3,6 +3,7 @@ import { watchingEviction } from '../../transfer/cluster/eviction.ts';
 import { importKeys } from '../../transfer/import.ts';
 import { plainArg } from '../value-escaping.ts';
 import { type Command, ofAllDatabases, reportOf } from './command.ts';
+import { OTHER_VERSION_OPTION } from './moving/options.ts';
 
 export const importFile: Command = (parser, run) =>
   parser.command(
@@ -11,6 +12,7 @@ export const importFile: Command = (parser, run) =>
     (args) =>
       args
         .positional('file', { type: 'string', demandOption: true, describe: 'the file, or -' })
+        .options(OTHER_VERSION_OPTION)
         .option('skip-field', {
           type: 'string',
           array: true,
@@ -21,8 +23,9 @@ export const importFile: Command = (parser, run) =>
       run(ofAllDatabases(global), async (context) => {
         const source = await context.world.openSource(plainArg(file));
         const skippedFields = global['skip-field']?.map(plainArg) ?? [];
+        const mayChangeVersion = global['other-version'] === true;
         return watchingEviction(context, false, () =>
-          importKeys(context, { source, skippedFields }, reportOf(context)),
+          importKeys(context, { source, skippedFields, mayChangeVersion }, reportOf(context)),
         );
       }),
   );

@@ -4,7 +4,7 @@ import { Restore } from '../../transfer/restore.ts';
 import { UsageError } from '../../client/errors.ts';
 import { plainArg } from '../value-escaping.ts';
 import { type Command, ofAllDatabases, reportOf } from './command.ts';
-import { SKIP_INDEX_OPTION } from './moving/options.ts';
+import { OTHER_VERSION_OPTION, SKIP_INDEX_OPTION } from './moving/options.ts';
 
 export const restore: Command = (parser, run) =>
   parser.command(
@@ -32,11 +32,7 @@ export const restore: Command = (parser, run) =>
           describe: 'take only the keys that match this pattern, as in KEYS',
         })
         .options(SKIP_INDEX_OPTION)
-        .option('other-version', {
-          type: 'boolean',
-          describe:
-            'accept that searches give other results, because the cluster has another --redis-version',
-        })
+        .options(OTHER_VERSION_OPTION)
         .option('users', {
           type: 'boolean',
           describe:

@@ -15,16 +15,24 @@ export async function redisVersionOf({ cluster, call }: Context): Promise<RedisV
   return REDIS_VERSIONS.find((one) => Buffer.isBuffer(shown) && shown.toString() === fullVersionOf(one));
 }
 
-/** The omission if the cluster would not answer searches as the origin of the file `name` did. */
+/**
+ * The omission if the cluster would not answer searches as the origin of the file `name` did. With `mayChange`, it is only
+ * a warning.
+ */
 export async function otherVersionOf(
   context: Context,
   name: string,
-  wanted: RedisVersion,
-): Promise<Omission | undefined> {
+  wanted: string,
+  mayChange: boolean,
+): Promise<readonly Omission[]> {
   const version = await redisVersionOf(context);
-  if (version === wanted) return undefined;
+  if (version === wanted) return [];
   const need = `the search indexes of ${name} give the same results only with --redis-version ${wanted}`;
-  return version === undefined
-    ? unverified(`${need}, and the cluster does not tell its version`)
-    : leftOut(`${need}, and the cluster has ${version}: restart it with that option`);
+  const other =
+    version === undefined
+      ? unverified(`${need}, and the cluster does not tell its version`)
+      : leftOut(`${need}, and the cluster has ${version}: restart it with that option`);
+  if (!mayChange) return [{ ...other, text: `${other.text}; --other-version accepts that` }];
+  context.world.complain(other.text);
+  return [];
 }

@@ -1,25 +1,34 @@
 /**
  * The first and the last line of an export, by which an import notices that lines are missing:
  *
- *     {"export":"begin"}
- *     {"export":"end","lines":2410}        the number of lines between the two
+ *     {"export":"begin","redisVersion":"7.4"}   the cluster's `--redis-version`, if it is known
+ *     {"export":"end","lines":2410}             the number of lines between the two
  *
  * A file may have any number of exports, other lines, and any order, so that files can be joined and sorted.
  */
-export type ExportMark = { readonly export: 'begin' } | { readonly export: 'end'; readonly lines: number };
+export type ExportMark =
+  | { readonly export: 'begin'; readonly redisVersion?: string | undefined }
+  | { readonly export: 'end'; readonly lines: number };
+
+/** Also matches the versions that only a later release knows. */
+const VERSION = /^\d{1,2}\.\d{1,2}$/;
 
 export const markText = (mark: ExportMark): string => JSON.stringify(mark);
 
 export function markIn(fields: ReadonlyMap<string, unknown>): ExportMark | undefined {
   const place = fields.get('export');
   const lines = fields.get('lines');
-  if (place === 'begin') return { export: place };
+  const redisVersion = fields.get('redisVersion');
+  if (place === 'begin' && redisVersion === undefined) return { export: place };
+  if (place === 'begin' && typeof redisVersion === 'string' && VERSION.test(redisVersion))
+    return { export: place, redisVersion };
   const isCount = typeof lines === 'number' && Number.isSafeInteger(lines) && lines >= 0;
   return place === 'end' && isCount ? { export: place, lines } : undefined;
 }
 
 /** Compares what a file has with what its marks announce. */
 export class ExportTally {
+  readonly redisVersions = new Set<string>();
   #unended = 0;
   #announced = 0;
   #found = 0;
@@ -27,6 +36,7 @@ export class ExportTally {
   addMark(mark: ExportMark): void {
     this.#unended += mark.export === 'begin' ? 1 : -1;
     if (mark.export === 'end') this.#announced += mark.lines;
+    else if (mark.redisVersion !== undefined) this.redisVersions.add(mark.redisVersion);
   }
 
   addLine(): void {

@@ -42,8 +42,8 @@ export class ExportOutput implements RecordSink {
     return this.#keys;
   }
 
-  begin(libraries: readonly Buffer[]): Promise<void> {
-    return this.#write([markText({ export: 'begin' }), ...libraries.map(libraryText)]);
+  begin(libraries: readonly Buffer[], redisVersion: string | undefined): Promise<void> {
+    return this.#write([markText({ export: 'begin', redisVersion }), ...libraries.map(libraryText)]);
   }
 
   /** Call after `begin`, whose mark is not among the counted lines. */

@@ -12,7 +12,7 @@ const FIELDS = {
   part: { part: true, record: true, goesOn: true, ...OF_KEY },
   library: { library: true, encoding: true },
   search: { search: true, encoding: true },
-  mark: { export: true, lines: true },
+  mark: { export: true, lines: true, redisVersion: true },
 } as const satisfies Record<string, KnownFields>;
 
 /** The names under which other tools note how large a value is. */

@@ -43,7 +43,7 @@ describe('export, from snapshots', () => {
     expect(await told(world, 'export', 'f')).to.include({ status: 0 });
     const lines = files.get('f private').toString().trim().split('\n');
     expect(lines.map((line) => JSON.parse(line))).to.deep.equal([
-      { export: 'begin' },
+      { export: 'begin', redisVersion: '7.4' },
       ...names.map((key) => ({ key, value: 'new', encoding: 'utf8' })),
       { export: 'end', lines: 4 },
     ]);

@@ -17,6 +17,13 @@ export const SKIP_INDEX_OPTION = {
   },
 } as const;
 
+export const OTHER_VERSION_OPTION = {
+  'other-version': {
+    type: 'boolean',
+    describe: 'accept that searches give other results, because the cluster has another --redis-version',
+  },
+} as const;
+
 export const SKIP_OPTION = {
   skip: {
     type: 'string',
