@@ -53,12 +53,12 @@ export async function untilLoaded(started: Started): Promise<void> {
   dataset.isDumpPending = false;
 }
 
-/** Tells whether the slave has applied a write. A cluster that has decided what to load counts as written, too. */
+/** Tells whether the slave has applied a write, or may have missed one. A decision on what to load counts as one, too. */
 function newWriteDetector(slave: RunningSlave): () => boolean {
   const { dataset, forDumps } = slave.clients;
   let asked: number | undefined;
   return () => {
-    if (dataset.dump !== undefined) return true;
+    if (dataset.dump !== undefined || forDumps.hasOthers()) return true;
     // The statistics take system calls, so an idle server does not ask for them.
     const changes = forDumps.changes();
     if (changes === asked) return false;

@@ -5,7 +5,7 @@
  *     joined          the server's entry in `--servers`, and the host on which it joined (`../joining.ts`)
  *     secret          only without `--servers` and `--secret-file`: a generated secret for the internal ports
  *     saved           which dumps this server has written (`gateway/io/saving/saved-files.ts`)
- *     unwritten       only until the server has seen a write (`../loading/io/unwritten-mark.ts`)
+ *     unwritten       only until a lone server has seen a write (`../loading/io/unwritten-mark.ts`)
  *     loaded          a checksum of the append-only files that were loaded (`../loading/io/later-files.ts`)
  *     rewritten       the version of the last CONFIG REWRITE (`../config/io/config-file.ts`)
  *     coordination/   slave/

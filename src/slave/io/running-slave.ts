@@ -33,6 +33,8 @@ export interface ForDumps {
   readonly storeId: string;
   /** A count that grows with every change of the cluster's data (`change-count.ts`). */
   changes(): number;
+  /** Whether this slave knows of another one in its cluster. */
+  hasOthers(): boolean;
   /** Pauses client writes. Returns a function that resumes them. */
   pauseWrites(): () => void;
   /** Disconnects the dismissed clients that still wait for a reply. */

@@ -1,11 +1,14 @@
 /** Append-only files in a directory that a Redis uses, too. */
 import {
   appendFileSync,
+  chmodSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
+  statSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs';
@@ -30,6 +33,12 @@ const DEL = '*2\r\n$3\r\nDEL\r\n$1\r\nk\r\n';
 function dumpWith(field: string, time: string): Buffer {
   const text = (one: string): string => String.fromCharCode(one.length) + one;
   return Buffer.from(`REDIS0009\xfa${text(field)}${text(time)}\xff${'\0'.repeat(8)}`, 'latin1');
+}
+
+/** Repeats `touch`, since the clock of a file system is coarse. */
+function untilTouched(path: string, touch: () => void): void {
+  const before = statSync(path).ctimeMs;
+  while (statSync(path).ctimeMs === before) touch();
 }
 
 describe('append-only files beside a Redis', () => {
@@ -165,7 +174,7 @@ describe('append-only files beside a Redis', () => {
     expect(readFileSync(join(dir, 'dump.rdb.before-piazza'), 'utf8')).to.equal('the backup');
   });
 
-  it('keep the last dump if it was copied back, or is disowned', async () => {
+  it('keep the last dump if it was put back or disowned, but not after a change of the whole volume', async () => {
     const places = { dir, home: dir, dbfilename: 'dump.rdb', appendfilename: 'a', appenddirname: 'own' };
     const kept: string[] = [];
     const files = new SavedFiles(places, 'store', {
@@ -182,8 +191,16 @@ describe('append-only files beside a Redis', () => {
     utimesSync(join(dir, 'dump.rdb'), 1_000, 1_000);
     await save('disowned');
     await files.disownDump();
+    const [dump, away, list] = ['dump.rdb', 'away', 'saved'].map((name) => join(dir, name));
+    await save('moved back');
+    untilTouched(dump, () => {
+      renameSync(dump, away);
+      renameSync(away, dump);
+    });
+    await save('given to another group');
+    for (const path of [dump, list]) untilTouched(path, () => chmodSync(path, 0o660));
     await save('the last');
-    expect(kept).to.deep.equal(['copied back', 'disowned']);
+    expect(kept).to.deep.equal(['copied back', 'disowned', 'moved back']);
   });
 
   it('share no file with the dump, over which a backup may be copied', async () => {

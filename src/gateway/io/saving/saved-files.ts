@@ -1,7 +1,7 @@
 /**
  * Moves a new dump into place. A file that it would replace is kept under a backup name, unless that file is an earlier
  * dump of this same store (this server's database). Any other file is called "foreign", and so is a dump of this store
- * that somebody has copied back.
+ * that somebody has copied or moved back.
  *
  *     dump.rdb                           the dump
  *     appendonlydir/                     a manifest, and the same dump as its base; before Redis 7 only appendonly.aof
@@ -12,13 +12,15 @@
  *   1. Each target path holds either a complete new dump or its previous content.
  *   2. A file that is not listed in `saved` has its backup name on disk before it loses its original name.
  *   3. A dump is listed in `saved` before it is moved into place, so a crash never makes it look foreign. Its time is
- *      added afterwards, since a copy has another.
+ *      added afterwards, since a copy has another. The last line is the ctime of `dump.rdb`, which even `mv` and `cp -p`
+ *      change. The append-only files have none, since backups of them are made by hard links, which change it, too.
  *   4. Servers with another `appendfilename` may share the folder. Their files stay where they are.
  *   5. Hard links between these paths are only temporary, since `cp backup dump.rdb`, or a Redis that appends, would
  *      change both linked files.
  */
 import { constants } from 'node:fs';
 import {
+  appendFile,
   copyFile,
   link,
   lstat,
@@ -58,6 +60,7 @@ interface Callbacks {
 
 const KEPT = '.before-piazza';
 const TEMPORARY = '.piazza-tmp';
+const CTIME = 'ctime ';
 const CHECKSUM_BYTES = 8;
 
 /** The error codes that mean that a hard link is not supported, or not permitted for another user's file. */
@@ -148,6 +151,14 @@ export class SavedFiles {
     if (appendOnly) await this.#publishAppendOnly();
     // Unlist the replaced dumps: if one is put back later, it is somebody's backup and must be kept.
     await this.#list(await this.#ownAmong(paths));
+    // Removing the second name of a file changes its ctime.
+    await this.removeTemporary();
+    if (await this.#isOwn(this.#dump))
+      await appendFile(this.#listPath, `\n${await ctimeLineOf(this.#dump)}`, { flush: true });
+  }
+
+  get #listPath(): string {
+    return join(this.#places.home, 'saved');
   }
 
   get #appendOnlyPaths(): readonly string[] {
@@ -271,7 +282,7 @@ export class SavedFiles {
    * the last copy of some data.
    */
   async #own(): Promise<readonly string[]> {
-    const text = await unlessAbsent(readFile(join(this.#places.home, 'saved'), 'utf8'));
+    const text = await unlessAbsent(readFile(this.#listPath, 'utf8'));
     const [store, ...fingerprints] = text?.split('\n') ?? [];
     return store === this.#store ? fingerprints : [];
   }
@@ -286,21 +297,35 @@ export class SavedFiles {
     const found: string[] = [];
     for (const path of paths) {
       const fingerprint = await fingerprintOf(path);
-      if (fingerprint === undefined) continue;
+      if (fingerprint === undefined || (path === this.#dump && (await this.#isDumpTouched(own)))) continue;
       const timed = `${fingerprint} ${Math.floor((await stat(path)).mtimeMs)}`;
       if (own.includes(timed) || own.includes(fingerprint)) found.push(timed);
     }
     return found;
   }
 
+  /**
+   * Whether the dump's ctime has changed, but not that of `saved` since its last write. If both have, the whole volume
+   * has got another owner, which some containers do at each start.
+   */
+  async #isDumpTouched(lines: readonly string[]): Promise<boolean> {
+    const noted = lines.find((line) => line.startsWith(CTIME));
+    if (noted === undefined || noted === (await ctimeLineOf(this.#dump))) return false;
+    const { ctimeNs, mtimeNs } = await stat(this.#listPath, { bigint: true });
+    return ctimeNs === mtimeNs;
+  }
+
   async #list(fingerprints: readonly (string | undefined)[]): Promise<void> {
     const { home } = this.#places;
     const lines = [this.#store, ...fingerprints];
     await writeFile(join(home, 'saved.new'), lines.join('\n'), { flush: true });
-    await rename(join(home, 'saved.new'), join(home, 'saved'));
+    await rename(join(home, 'saved.new'), this.#listPath);
     await flush(home);
   }
 }
+
+const ctimeLineOf = async (path: string): Promise<string> =>
+  `${CTIME}${(await stat(path, { bigint: true })).ctimeNs}`;
 
 /** The first backup name that is free, or that already holds this file or its copy (`isDone`). */
 async function keptNameOf(path: string): Promise<{ readonly kept: string; readonly isDone: boolean }> {

@@ -5,7 +5,8 @@
  * A server counts as new while it has the marker file `dump-pending`. The marker is written before the server's stores,
  * and removed once the cluster has decided what to load (`dump-loading.ts`). So the server is still new after a failed
  * or killed start. That matters: a first start often fails because Redis still holds the port, and Redis writes its
- * dump only when it stops. A server that was never written to is new again if it finds files (`unwritten-mark.ts`).
+ * dump only when it stops. A cluster's only server that was never written to is new again if it finds files
+ * (`unwritten-mark.ts`).
  */
 import { closeSync, existsSync, fsyncSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -23,6 +24,8 @@ export interface FoundFiles {
   /** The directory for dumps: where Redis' files were found, or else where Redis would write them. */
   readonly dir: string;
   readonly isNew: boolean;
+  /** Whether `--servers` names no other machine. */
+  readonly isAlone: boolean;
   /** What Redis would load: a dump, a manifest or a single append-only file. */
   readonly path: string | undefined;
   /** Set if `path` is append-only data and the machine is new. */
@@ -56,12 +59,13 @@ const hasNoParts = (home: string): boolean =>
  */
 export async function findRedisFiles(setup: Setup, home: string): Promise<FoundFiles> {
   const isFirst = hasNoParts(home) || existsSync(join(home, MARK));
-  const putBack = !isFirst && new UnwrittenMark(home).isSet ? await putBackOf(setup) : undefined;
+  const isAlone = setup.config.servers.length <= 1;
+  const putBack = !isFirst && isAlone && new UnwrittenMark(home).isSet ? await putBackOf(setup) : undefined;
   const { dir, path, logged, ignored } = putBack ?? choiceAmong(placesOf(setup), setup);
   const isNew = isFirst || putBack !== undefined;
   if (!isNew && path !== undefined) await refuseLaterFiles(path, path === logged, home);
   const findPutBack = async (): Promise<string | undefined> => (await putBackOf(setup))?.path;
-  const found = { dir, isNew, path, ignored, findPutBack, loadFrom: setup.config.loadFrom };
+  const found = { dir, isNew, isAlone, path, ignored, findPutBack, loadFrom: setup.config.loadFrom };
   if (!isNew || logged === undefined) return { ...found, appendOnly: undefined, fingerprint: undefined };
   const appendOnly = await check(logged, setup);
   return { ...found, appendOnly, fingerprint: await fingerprintOfFiles(logged) };
@@ -125,9 +129,10 @@ export function redisFilesOf(found: FoundFiles, home: string): RedisFiles {
   const unwritten = new UnwrittenMark(home);
   const arePending = found.isNew && found.path !== undefined;
   forgetStop(home);
+  if (!found.isAlone) unwritten.remove();
   if (hasNoParts(home)) {
     writeFileSync(mark, '');
-    unwritten.set();
+    if (found.isAlone) unwritten.set();
     flush(home);
   }
   const settle = (): void => {

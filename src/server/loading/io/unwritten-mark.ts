@@ -1,6 +1,7 @@
 /**
- * The marker file `unwritten`, which a server has from its first start until it sees a write. Such a server counts as new
- * if somebody has put files with data into its directory, so a dump may be copied there after the installation.
+ * The marker file `unwritten`, which a cluster's only server has from its first start until it sees a write or another
+ * machine. Such a server counts as new if somebody has put files with data into its directory, so a dump may be copied
+ * there after the installation. One of several machines has no marker, since it does not see all writes.
  *
  * Invariant: the marker is gone before a dump of this server that has data gets its name. So no server loads its own dump.
  * A marker that outlasts a write, as after a crash, loses nothing, since only an empty cluster loads files (S3).

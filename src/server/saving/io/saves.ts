@@ -43,7 +43,7 @@ export interface SaveDeps {
   readonly files: Pick<RedisFiles, 'unwritten' | 'findPutBack'>;
   readonly job: () => BackupJob;
   readonly client: (signal: AbortSignal) => OwnClient;
-  /** Called before a dump gets its name, unless the store was never written to. */
+  /** Called before each dump from the cluster. */
   readonly onDump: () => Promise<void>;
 }
 
@@ -254,9 +254,9 @@ export class Saves {
   async #write(file: DumpFile, isLast: boolean, signal: AbortSignal): Promise<void> {
     const source = this.#needed;
     if (this.#options.machines > 1) await untilReadable(source, signal, READABLE_MS);
+    await untilAborted(source.onDump(), signal);
     await (isLast ? this.#saveInTurn(file, signal) : writeDumpFile({ file, ...source.job() }, signal));
     await this.#admit(file);
-    if (!source.files.unwritten.isSet) await untilAborted(source.onDump(), signal);
   }
 
   /** Call this before a complete dump gets its name. @throws WaitingFiles */

@@ -1,5 +1,5 @@
 /** A dump that an operator puts into the directories of machines that were never written to. */
-import { writeFileSync } from 'node:fs';
+import { readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
@@ -21,15 +21,18 @@ describe('a dump that is put back at one of three machines', () => {
   afterEach(() => removeAll(servers));
 
   for (const partitions of ['1', '16'])
-    it(`is loaded although all have saved, with --partitions ${partitions}`, async () => {
+    it(`is kept, with the command that restores it, with --partitions ${partitions}`, async () => {
       servers = await startPiazzaServers(3, ['--save', '3600 1', '--partitions', partitions]);
       const [holder, other] = servers as [PiazzaServer, PiazzaServer];
+      const kept = join(holder.dir, 'dump.rdb.before-piazza');
+      const dump = dumpOf(0, 'a', '1');
       expect(await ask(holder, 'DBSIZE')).to.equal(':0');
-      for (const server of servers) expect(await ask(server, 'SAVE')).to.equal('+OK');
-      writeFileSync(join(holder.dir, 'dump.rdb'), dumpOf(0, 'a', '1'));
       expect(await holder.stop()).to.equal(0);
+      writeFileSync(join(holder.dir, 'dump.rdb'), dump);
+      utimesSync(join(holder.dir, 'dump.rdb'), 1_000, 1_000);
       await holder.start();
-      expect(holder.program.errors.join()).to.include('dump.rdb is loaded');
-      await until('served', async () => (await ask(other, 'GET a')) === '$1 1');
+      const advice = `piazza-client restore --merge replace ${kept}`;
+      await until('advised', () => holder.program.errors.join().includes(advice));
+      expect([await ask(other, 'DBSIZE'), readFileSync(kept)]).to.deep.equal([':0', dump]);
     });
 });
