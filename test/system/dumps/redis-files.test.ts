@@ -201,6 +201,13 @@ describe('append-only files beside a Redis', () => {
     for (const path of [dump, list]) untilTouched(path, () => chmodSync(path, 0o660));
     await save('the last');
     expect(kept).to.deep.equal(['copied back', 'disowned', 'moved back']);
+    const names = readdirSync(dir);
+    for (const text of ['linked', 'linked again']) {
+      untilTouched(dump, () => chmodSync(dump, 0o600));
+      await save(text);
+    }
+    expect(readdirSync(dir)).to.deep.equal(names);
+    expect(readFileSync(`${dump}.before-piazza.touched`, 'utf8')).to.equal('linked');
   });
 
   it('share no file with the dump, over which a backup may be copied', async () => {

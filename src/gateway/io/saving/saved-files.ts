@@ -58,7 +58,13 @@ interface Callbacks {
   readonly checkRoom: (bytes: number) => Promise<void>;
 }
 
+interface KeptName {
+  readonly kept: string;
+  readonly isDone: boolean;
+}
+
 const KEPT = '.before-piazza';
+const TOUCHED = '.touched';
 const TEMPORARY = '.piazza-tmp';
 const CTIME = 'ctime ';
 const CHECKSUM_BYTES = 8;
@@ -102,14 +108,14 @@ export class SavedFiles {
   /** Copies a foreign dump to its backup name early. If that fails, the dump is backed up when it is replaced. */
   async keepDump(): Promise<void> {
     const dump = this.#dump;
-    if ((await this.dump())?.isOwn !== false || (await keptNameOf(dump)).isDone) return;
+    if ((await this.dump())?.isOwn !== false || (await this.#keptNameOf(dump)).isDone) return;
     const copy = `${dump}${KEPT}${TEMPORARY}`;
     try {
       const { atime, mtime } = await stat(dump);
       await rm(copy, { force: true });
       await this.#copy(dump, copy);
       await utimes(copy, atime, mtime);
-      const { kept } = await keptNameOf(dump);
+      const { kept } = await this.#keptNameOf(dump);
       await rename(copy, kept);
       await flush(dirname(dump));
       this.#onKept(dump, kept);
@@ -146,6 +152,8 @@ export class SavedFiles {
   /** Moves the dump into place. The temporary file must be complete and on disk. */
   async publish({ dump, appendOnly }: Targets): Promise<void> {
     const paths = [this.#dump, ...this.#appendOnlyPaths];
+    // The new list leaves out a dump that was touched, so it is kept while it can still be told from a foreign one.
+    if ((await this.#isDumpListed()) && !(await this.#isOwn(this.#dump))) await this.#keepByLink(this.#dump);
     await this.#list([...(await this.#ownAmong(paths)), await fingerprintOf(this.temporary)]);
     if (dump) await this.#replace(this.#dump);
     if (appendOnly) await this.#publishAppendOnly();
@@ -263,15 +271,31 @@ export class SavedFiles {
 
   /** Hard-links a file to its backup name. Returns false if the file system cannot do that. */
   async #keepByLink(path: string): Promise<boolean> {
-    const { kept, isDone } = await keptNameOf(path);
+    const { kept, isDone } = await this.#keptNameOf(path);
+    if (!isDone) await rm(kept, { force: true });
     if (!isDone && !(await tryLink(path, kept))) return false;
     await flush(dirname(path));
     if (!isDone) this.#onKept(path, kept);
     return true;
   }
 
+  /**
+   * The store's own dump, which somebody has only moved, linked or given other permissions, always gets the same name.
+   * Otherwise a backup job that does this leaves another copy each time.
+   */
+  async #keptNameOf(path: string): Promise<KeptName> {
+    if (path !== this.#dump) return keptNameOf(path);
+    const kept = `${path}${KEPT}${TOUCHED}`;
+    const isDone = (await unlessAbsent(identityOf(kept))) === (await identityOf(path));
+    return isDone || (await this.#isDumpListed()) ? { kept, isDone } : keptNameOf(path);
+  }
+
+  async #isDumpListed(): Promise<boolean> {
+    return (await listedAs(this.#dump, await this.#own())) !== undefined;
+  }
+
   async #keepByRename(path: string): Promise<void> {
-    const { kept } = await keptNameOf(path);
+    const { kept } = await this.#keptNameOf(path);
     await rename(path, kept);
     await flush(dirname(path));
     this.#onKept(path, kept);
@@ -296,10 +320,9 @@ export class SavedFiles {
     const own = await this.#own();
     const found: string[] = [];
     for (const path of paths) {
-      const fingerprint = await fingerprintOf(path);
-      if (fingerprint === undefined || (path === this.#dump && (await this.#isDumpTouched(own)))) continue;
-      const timed = `${fingerprint} ${Math.floor((await stat(path)).mtimeMs)}`;
-      if (own.includes(timed) || own.includes(fingerprint)) found.push(timed);
+      const timed = await listedAs(path, own);
+      if (timed !== undefined && !(path === this.#dump && (await this.#isDumpTouched(own))))
+        found.push(timed);
     }
     return found;
   }
@@ -324,11 +347,19 @@ export class SavedFiles {
   }
 }
 
+/** The file's fingerprint with its time, if `saved` lists it. */
+async function listedAs(path: string, own: readonly string[]): Promise<string | undefined> {
+  const fingerprint = await fingerprintOf(path);
+  if (fingerprint === undefined) return undefined;
+  const timed = `${fingerprint} ${Math.floor((await stat(path)).mtimeMs)}`;
+  return own.includes(timed) || own.includes(fingerprint) ? timed : undefined;
+}
+
 const ctimeLineOf = async (path: string): Promise<string> =>
   `${CTIME}${(await stat(path, { bigint: true })).ctimeNs}`;
 
 /** The first backup name that is free, or that already holds this file or its copy (`isDone`). */
-async function keptNameOf(path: string): Promise<{ readonly kept: string; readonly isDone: boolean }> {
+async function keptNameOf(path: string): Promise<KeptName> {
   const identity = await identityOf(path);
   for (let number = 1; ; number += 1) {
     const kept = `${path}${KEPT}${number === 1 ? '' : `.${number}`}`;
