@@ -53,6 +53,9 @@ const firstGiven = (redis: RedisSettings, names: readonly PortName[]): PortName 
 const namesOwnPort = (redis: RedisSettings, { port }: ServerConfig, name: PortName): boolean =>
   [`${port}`, redis['tls-port']].includes(redis[name]);
 
+const namesNodePort = (redis: RedisSettings, { port, servers }: ServerConfig, name: PortName): boolean =>
+  servers.length > 0 && Number(redis[name]) === (port || Number(redis['tls-port'])) + NODE_PORT_DISTANCE;
+
 /**
  * The port that cluster clients are to be told in place of the machine's own. The topology has one port for each node,
  * so that of TLS counts only if plain TCP is off. A line that names a port at which the server listens stands for no
@@ -61,15 +64,14 @@ const namesOwnPort = (redis: RedisSettings, { port }: ServerConfig, name: PortNa
 export function announcedPortOf(redis: RedisSettings, config: ServerConfig): number | undefined {
   const name = firstGiven(redis, isTlsOnly(redis, config) ? [...TLS_PORTS, ...PLAIN_PORTS] : PLAIN_PORTS);
   if (name === undefined || namesOwnPort(redis, config, name)) return undefined;
-  const announced = Number(redis[name]);
-  const nodePort = (config.port || Number(redis['tls-port'])) + NODE_PORT_DISTANCE;
-  return config.servers.length > 0 && announced === nodePort ? undefined : announced;
+  return namesNodePort(redis, config, name) ? undefined : Number(redis[name]);
 }
 
 /** Refuses a NAT for TLS alone, since plain clients would be sent there too. */
 function portComplaints(redis: RedisSettings, config: ServerConfig): readonly Complaint[] {
   const name = firstGiven(redis, TLS_PORTS);
-  if (name === undefined || namesOwnPort(redis, config, name)) return [];
+  if (name === undefined || namesOwnPort(redis, config, name) || namesNodePort(redis, config, name))
+    return [];
   if (isTlsOnly(redis, config) || announcedPortOf(redis, config) !== undefined) return [];
   const remedy = 'add port 0 to serve only TLS, or use cluster-announce-port';
   return [`${name}: plain and TLS clients are told the same port: ${remedy}`];

@@ -44,6 +44,12 @@ describe('piazza-server, with a file of Redis,', () => {
         'add port 0',
         'cluster-announce-tls-port 10507\nport 0',
       ],
+      [
+        `${ring}\n${tls}\ntls-auth-clients no\nsecret-file s`,
+        'cluster-announce-tls-port 7',
+        'are told port 16879',
+        'cluster-announce-tls-port 16879',
+      ],
       ['cluster-enabled yes', '', 'the same --servers', 'servers a b c'],
       ['min-replicas-to-write 3', '', '--servers names 4 machines', 'servers a b c d'],
     ]) {
