@@ -152,7 +152,7 @@ describe('a gateway whose turn is long, but no standstill', () => {
       const muted = await sent(gateway, 'CLIENT REPLY OFF\r\nSET muted 1\r\n');
       await once(connect(gateway).end('SET forgotten 1\r\n').resume(), 'finish');
       // eslint-disable-next-line eslint-js/no-restricted-syntax -- The clients must wait long enough to have given up.
-      await pause(2 * GIVEN_UP_MS);
+      await pause(5 * GIVEN_UP_MS);
       for (const socket of [known, queued, muted]) socket.destroy();
       resetting.resetAndDestroy();
       await eventually(owner, 'SET state done', 'OK');

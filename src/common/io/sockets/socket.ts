@@ -49,7 +49,7 @@ export interface ClientSocket {
   readonly keepsInput: boolean;
   /**
    * For how long the connection was silent before the peer ended it, even if that end has not been read yet. Undefined
-   * if the peer has not ended it, or if the system cannot tell. A reset has no time, and counts as having come just now.
+   * if the peer has not ended it, or if the system cannot tell. A reset has no time, so after a long silence it counts as having come just now.
    */
   silenceBeforeEndMs?(): number | undefined;
   /** Starts reading. To be called once. */

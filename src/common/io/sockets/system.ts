@@ -67,6 +67,12 @@ const INFO = { state: 0, lastDataSent: 44, lastDataReceived: 52, lastAckReceived
 const CLOSED = 7;
 const CLOSE_WAIT = 8;
 
+/**
+ * The kernel does not say when a reset came. It is taken for the end of a wait only after this silence, which the
+ * timeouts of clients are seldom below.
+ */
+const RESET_SILENCE_MS_MIN = 1_000;
+
 /** The size of `struct sockaddr_in6`, which is larger than its IPv4 counterpart. */
 const ADDRESS_BYTES = 28;
 const IPV6 = 10;
@@ -285,9 +291,8 @@ export class SystemCalls {
       info.readUInt32LE(INFO.lastDataSent),
       info.readUInt32LE(INFO.lastDataReceived),
     );
-    return state === CLOSED
-      ? sinceDataMs
-      : Math.max(0, sinceDataMs - info.readUInt32LE(INFO.lastAckReceived));
+    if (state === CLOSED) return sinceDataMs >= RESET_SILENCE_MS_MIN ? sinceDataMs : undefined;
+    return Math.max(0, sinceDataMs - info.readUInt32LE(INFO.lastAckReceived));
   }
 
   /** The name of the error with which the last call has failed. */
