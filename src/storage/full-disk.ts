@@ -18,6 +18,9 @@ const FULL_CODES: readonly unknown[] = ['ENOSPC', 'EDQUOT', ...FULL_NUMBERS];
 /** `EIO`, which LMDB also reports when a full disk has taken only the first part of a write. */
 const SHORT_WRITE_CODE = 5;
 
+/** How often work must fail with that code, each time with space free afterwards, before the disk counts as broken. */
+const SHORT_WRITES_MAX = 3;
+
 const LOOK_MS = 250;
 
 /** With less free space than this, another try is not worth it. */
@@ -49,7 +52,7 @@ export class FullDisk {
   /** Runs `work`, and repeats it while the disk is full. The work must be safe to repeat. */
   *attempt<Result>(work: () => Task<Result>): Task<Result> {
     try {
-      return yield* work();
+      return yield* this.#run(work);
     } catch (error) {
       return yield* this.retry(error, work);
     }
@@ -57,7 +60,7 @@ export class FullDisk {
 
   /** Retries failed work until there is space for it. Rethrows any error other than a full disk. */
   *retry<Result>(error: unknown, work: () => Task<Result>): Task<Result> {
-    yield* this.#checkIsFull(error);
+    if (!saysFull(error)) throw error;
     this.#waiting += 1;
     if (this.#waiting === 1) this.#onChange(true);
     try {
@@ -73,9 +76,9 @@ export class FullDisk {
       yield* pause(this.#platform.loop, doublingPauseMs(PAUSE, pauses));
       yield* this.#space();
       try {
-        return yield* work();
+        return yield* this.#run(work);
       } catch (error) {
-        yield* this.#checkIsFull(error);
+        if (!saysFull(error)) throw error;
       }
     }
   }
@@ -91,11 +94,21 @@ export class FullDisk {
     return (yield* this.#platform.files.freeBytes()) >= FREE_BYTES_MIN;
   }
 
-  /** Throws the error unless it says that the disk is full. */
-  *#checkIsFull(error: unknown): Task {
-    if (saysFull(error)) return;
-    if (hasCode(error, [SHORT_WRITE_CODE]) && !(yield* this.#hasSpace())) return;
-    throw error;
+  /**
+   * Runs `work`, and reports a short write on a full disk as ENOSPC. Free space after one short write proves nothing,
+   * since it may have been freed in between, so the work is then repeated at once.
+   */
+  *#run<Result>(work: () => Task<Result>): Task<Result> {
+    for (let tries = 1; ; tries += 1) {
+      try {
+        return yield* work();
+      } catch (error) {
+        if (!hasCode(error, [SHORT_WRITE_CODE])) throw error;
+        if (!(yield* this.#hasSpace()))
+          throw Object.assign(new Error('a write was cut short', { cause: error }), { code: 'ENOSPC' });
+        if (tries === SHORT_WRITES_MAX) throw error;
+      }
+    }
   }
 }
 

@@ -12,7 +12,7 @@ export const ELEMENT_BYTES = 64;
 export const REPLY_TOO_LONG = new CommandError(
   fault(
     'LIMIT',
-    `a command's result is limited to 512 MiB ${OR_LESS}, counting ${ELEMENT_BYTES} extra bytes per element: request fewer elements`,
+    `a command's result is limited to 512 MiB ${OR_LESS}, counting ${ELEMENT_BYTES} extra bytes per element: request fewer elements, such as with COUNT`,
   ),
 );
 

@@ -18,9 +18,10 @@ import type { State } from '../state.ts';
 const TRANSFER_MS = 2_000;
 
 /** Handles a check of the disk. A change between low and sufficient space is reported at once. */
-export function onSpace(state: State, isLow: boolean, roomBytes = Infinity): void {
+export function onSpace(state: State, isLow: boolean, roomBytes = Infinity, freeBytes = Infinity): void {
   const { host, view } = state;
   host.roomBytes = roomBytes;
+  host.freeBytes = freeBytes;
   host.admittedBytes = 0;
   if (isLow === host.isLowOnSpace) return;
   host.isLowOnSpace = isLow;

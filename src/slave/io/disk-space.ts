@@ -29,8 +29,11 @@ export interface DiskSpaceOptions {
   readonly growthBytes?: () => number;
   /** The data in memory that is waiting to be written to the store's file. */
   readonly heldBytes?: () => number;
-  /** Called after each check, with how many bytes of writes fit. That is infinite if there is plenty of space. */
-  readonly onRoom?: (roomBytes: number, isLow: boolean) => void;
+  /**
+   * Called after each check, with how many bytes of writes fit, and how many bytes of pages. Both are infinite if there
+   * is plenty of space.
+   */
+  readonly onRoom?: (roomBytes: number, isLow: boolean, pageBytes: number) => void;
   /** Called after the first check, and then whenever `isLow` changes. It is called before `onRoom`. */
   readonly onChange: (isLow: boolean) => void;
   readonly onError: (error: Error) => void;
@@ -102,13 +105,15 @@ export function watchDiskSpace(options: DiskSpaceOptions): () => void {
   /** Evaluates the free space, and returns the delay in ms until the next check. */
   const judge = (stats: FileSystemStats): number => {
     const { totalBytes, freeBytes: diskBytes } = spaceOf(stats);
-    const freeBytes = Math.min(diskBytes, growthBytes()) + reusableBytes() - heldBytes();
+    const pageBytes = Math.min(diskBytes, growthBytes()) + reusableBytes();
+    const freeBytes = pageBytes - heldBytes();
     const reserveBytes = reserveOf(growthBytes() < diskBytes ? Math.min(totalBytes, MAP_BYTES) : totalBytes);
     const aboveFloor = diskBytes - reserveBytes * ON_DISK_SHARE;
     const isLow = aboveFloor < 0 || isLowSpace(freeBytes, reserveBytes, wasLow ?? false);
     if (isLow !== wasLow) onChange(isLow);
     wasLow = isLow;
-    options.onRoom?.(roomOf({ diskBytes, freeBytes }, reserveBytes), isLow);
+    const roomBytes = roomOf({ diskBytes, freeBytes }, reserveBytes);
+    options.onRoom?.(roomBytes, isLow, roomBytes === Infinity ? Infinity : pageBytes);
     const leastMs = freeBytes < lastFreeBytes ? FILLING_LOOK_MS_MIN : LOOK_MS_MIN;
     lastFreeBytes = freeBytes;
     if (isLow) return LOW_LOOK_MS;

@@ -24,9 +24,10 @@ export const followSpace = ({ dir, log, store, runner }: SpaceParts, { host }: S
       else if (host.isLowOnSpace) log.info(`the disk of ${dir} has enough space again`);
       store.noteSpace?.(isLow);
     },
-    onRoom: (roomBytes, isLow) => {
-      const isKnown = isLow === host.isLowOnSpace && roomBytes === host.roomBytes && host.admittedBytes === 0;
-      if (!isKnown) runner.feed({ kind: 'space', isLow, roomBytes });
+    onRoom: (roomBytes, isLow, freeBytes) => {
+      const isSame = roomBytes === host.roomBytes && freeBytes === host.freeBytes;
+      const isKnown = isLow === host.isLowOnSpace && isSame && host.admittedBytes === 0;
+      if (!isKnown) runner.feed({ kind: 'space', isLow, roomBytes, freeBytes });
     },
     onError: (error) => log.warn(`cannot read the free space on the disk of ${dir}: ${error.message}`),
   });

@@ -1,7 +1,7 @@
 /**
  * Keeps checkpoints small enough for a disk with little room. A checkpoint may copy a page for each key, however short
  * the key is, and also if it is deleted. One that does not fit would wait for ever, since only checkpoints free pages.
- * So writes wait until the keys before them are stored.
+ * So writes wait until the keys before them are stored, and a write with too many keys of its own is refused.
  */
 import type { Host, Replica } from '../replication/replica.ts';
 import type { State } from '../state.ts';
@@ -11,14 +11,24 @@ const PAGE_BYTES = 4_096;
 /** The share of the room for one checkpoint. The pages that the one before it has freed cannot be reused yet. */
 const ROOM_SHARE = 1 / 2;
 
-/** This many keys never wait. */
+/** This many keys are never refused, and wait only behind another write. */
 const KEYS_MIN = 64;
 
-/** Counts a write's keys, unless it must wait. Without any room it does not, since reads would queue up behind it. */
+const pageBytesOf = (host: Host, keys: number): number => Math.min(host.tables.bytes, keys * PAGE_BYTES);
+
+/** Whether a write's pages can never be stored. Without any room it cannot wait, so the keys before it count too. */
+export const exceedsPages = (host: Host, keys: number): boolean =>
+  keys > KEYS_MIN && pageBytesOf(host, host.roomBytes > 0 ? keys : host.unstoredKeys + keys) > host.freeBytes;
+
+/**
+ * Counts a write's keys, unless it must wait. Without any room it does not, since reads would queue up behind it. While
+ * one write waits, all do, or small ones could keep a large one waiting for ever.
+ */
 export function takesPages(host: Host, keys: number): boolean {
   if (host.roomBytes === Infinity || keys === 0) return true;
-  const bytes = Math.min(host.tables.bytes, (host.unstoredKeys + keys) * PAGE_BYTES);
-  const mustWait = host.unstoredKeys >= KEYS_MIN && host.roomBytes > 0 && bytes > ROOM_SHARE * host.roomBytes;
+  const bytes = pageBytesOf(host, host.unstoredKeys + keys);
+  const isTooMuch = host.unstoredKeys >= KEYS_MIN && bytes > ROOM_SHARE * host.roomBytes;
+  const mustWait = host.roomBytes > 0 && (host.isShortOfPages || isTooMuch);
   if (mustWait) host.isShortOfPages = true;
   else host.unstoredKeys += keys;
   return !mustWait;

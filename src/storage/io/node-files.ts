@@ -41,9 +41,10 @@ export const filesIn = (dir: string): Files => ({
 
 const inodeOf = (path: string): number | undefined => statSync(path, { throwIfNoEntry: false })?.ino;
 
-export function openFile(path: string, flags: number | string): OpenFile {
+export function openFile(path: string, flags: number | string): OpenFile & { readonly fd: number } {
   const fd = openSync(path, flags, 0o600);
   return {
+    fd,
     size: () => fstatSync(fd).size,
     isLost: () => inodeOf(path) !== fstatSync(fd).ino,
     read: (into, position) => called((done) => read(fd, into, 0, into.length, position, done)),

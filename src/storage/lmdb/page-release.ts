@@ -18,6 +18,10 @@ const UNUSED_BYTES_MIN = 1 << 20;
 /** The unused space that is worth releasing, as a multiple of the tables' size. Rewriting tables takes less. */
 const UNUSED_TIMES = { usual: 4, low: 0.25 };
 
+/** The unused space that is never released, so that deletes find pages when another program has filled the disk. */
+export const keptBytesOf = ({ tablesBytes }: Pick<Lmdb['file'], 'tablesBytes'>): number =>
+  Math.max(UNUSED_BYTES_MIN, tablesBytes);
+
 /** A key that no record has, since the keys of the tables begin with a letter. */
 const UNUSED_KEY = Buffer.from([0xff]);
 
@@ -48,7 +52,7 @@ export class PageRelease {
     if (releasePages === undefined || file.transaction === this.#released || !(isQuiet || isLow))
       return false;
     const worthBytes = Math.max(UNUSED_BYTES_MIN, UNUSED_TIMES[isLow ? 'low' : 'usual'] * file.tablesBytes);
-    return file.tablesBytes <= TABLES_BYTES_MAX && file.reusableBytes >= worthBytes;
+    return file.tablesBytes <= TABLES_BYTES_MAX && file.reusableBytes - keptBytesOf(file) >= worthBytes;
   }
 
   /** No transaction may begin before this ends, so it ends early if `mustEnd`. Throws `BrokenStore` for damage. */

@@ -64,9 +64,9 @@ export class SegmentFiles {
     if (file.size() > GROWTH_MAX * this.#usualBytes) file.truncate(this.#usualBytes);
   }
 
-  /** Gives the space of a free file back to the disk, except for the usual size if it `isNext` to be reused. */
-  release(file: OpenFile, isNext: boolean): void {
-    const keptBytes = isNext ? this.#usualBytes : 0;
+  /** Gives the space of a free file back to the disk, except for the usual size if it `isKept` for reuse. */
+  release(file: OpenFile, isKept: boolean): void {
+    const keptBytes = isKept ? this.#usualBytes : 0;
     if (file.size() > keptBytes) file.truncate(keptBytes);
   }
 

@@ -301,11 +301,11 @@ export class SegmentLog {
     }));
   }
 
-  /** Truncates the files that have been free since the last call, but for one. Throws the system's error. */
+  /** Truncates the files that have been free since the last call, but for two. Throws the system's error. */
   release(): void {
     this.#free = largestFirst(this.#free);
     for (const [index, file] of this.#free.entries())
-      if (this.#unused.has(file)) this.#files.release(file, index === 0);
+      if (this.#unused.has(file)) this.#files.release(file, index < RESERVED);
     this.#unused = new Set(this.#free);
   }
 

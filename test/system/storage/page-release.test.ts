@@ -1,7 +1,9 @@
 /** A store gives the unused pages of its file back to the disk, and none that anybody needs (I20). */
-import { mkdtempSync, rmSync, statSync } from 'node:fs';
+import fs, { mkdtempSync, rmSync, statSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { mock } from 'node:test';
 
 import { expect } from 'chai';
 
@@ -13,6 +15,7 @@ import { openLmdb } from '../../../src/storage/lmdb/io/open-lmdb.ts';
 import type { Lmdb, MappedTree } from '../../../src/storage/lmdb/lmdb.ts';
 import { NO_CHANGE } from '../../../src/storage/lmdb/page-release.ts';
 
+const MIB = 1 << 20;
 const KEYS = Array.from({ length: 600 }, (_, number) => Buffer.from(`k${number}`));
 const isKept = (_: Buffer, number: number): boolean => number % 10 === 0;
 const valueOf = (key: Buffer): Buffer => Buffer.alloc(key.at(-1) === 0x31 ? 100 : 10_000, key);
@@ -53,13 +56,25 @@ describe('the release of unused pages', () => {
   it('leaves a sound file, whose holes are filled again', async () => {
     const before = heldBytes();
     await deleteMostAndRelease();
-    expect(heldBytes()).to.be.below(before / 4);
-    expect(lmdb.file.reusableBytes, 'holes do not count twice').to.be.below(before / 10);
+    expect(heldBytes()).to.be.below(MIB + before / 4);
+    expect(lmdb.file.reusableBytes, 'holes do not count twice').to.be.below(MIB + before / 10);
+    expect(lmdb.file.reusableBytes, 'pages are kept for deletes').to.be.at.least(MIB);
     await promiseOf(lmdb.close());
     lmdb = open();
     expect([lmdb.damage, hasAll(lmdb.tree, KEYS.filter(isKept))]).to.deep.equal([undefined, true]);
     await putAll();
     expect(hasAll(lmdb.tree, KEYS)).to.equal(true);
+  });
+
+  it('opens no file, which could fail', async () => {
+    const refusal = mock.method(fs, 'openSync', () => expect.fail('a file is opened'));
+    syncBuiltinESMExports();
+    try {
+      await deleteMostAndRelease();
+    } finally {
+      refusal.mock.restore();
+      syncBuiltinESMExports();
+    }
   });
 
   it('spares the pages of a snapshot', async () => {

@@ -14,6 +14,9 @@ const BYTES_MIN = {
 
 type ServerName = keyof typeof BYTES_MIN;
 
+/** A container's limit of 200M is 190.7 MiB, which is still well above the peak of `piazza-server`. */
+const SERVER_SLACK_BYTES = 2 * MIB;
+
 /** What a coordination server needs beside the slaves of `--with-slaves`, which do not all peak at once. */
 const BESIDE_SLAVES_BYTES = 64 * MIB;
 
@@ -28,10 +31,11 @@ export function memoryComplaint(
   systemBytes: number,
 ): string | undefined {
   const ownBytes = BYTES_MIN[program];
-  if (memoryLimitBytes > 0 && memoryLimitBytes < ownBytes)
+  const slackBytes = program === 'piazza-server' ? SERVER_SLACK_BYTES : 0;
+  if (memoryLimitBytes > 0 && memoryLimitBytes + slackBytes < ownBytes)
     return `--memory-limit is ${bytesText(memoryLimitBytes)}, and this server needs at least ${bytesText(ownBytes)}`;
   const bytes = withSlaves > 0 ? withSlaves * BYTES_MIN['slave-server'] + BESIDE_SLAVES_BYTES : ownBytes;
-  if (systemBytes >= bytes) return undefined;
+  if (systemBytes + slackBytes >= bytes) return undefined;
   const who = withSlaves > 0 ? `this server needs, with --with-slaves ${withSlaves},` : 'this server needs';
   return `the machine or container has ${bytesText(systemBytes)} of memory, and ${who} at least ${bytesText(bytes)}`;
 }

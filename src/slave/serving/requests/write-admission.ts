@@ -5,7 +5,7 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import { totalLength } from '../../../common/util/slices.ts';
 import { oom, oomInExec } from '../../../redis/resp/errors.ts';
 import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
-import { takesPages } from '../../persistence/page-budget.ts';
+import { exceedsPages, takesPages } from '../../persistence/page-budget.ts';
 import { TRYAGAIN } from '../../replication/history.ts';
 import { type Host, isShort, type Replica } from '../../replication/replica.ts';
 import type { Ballot } from '../../replication/role.ts';
@@ -36,6 +36,7 @@ export function admit(
 }
 
 function admitByDisk(replica: Replica, request: Request, host: Host): Failure | 'granted' | 'later' {
+  if (exceedsPages(host, request.keys.length)) return NOSPACE;
   if (!takesPages(host, request.keys.length) && !holdsKeys(replica, request)) return 'later';
   return takesRoom(request, host) ? 'granted' : NOSPACE;
 }

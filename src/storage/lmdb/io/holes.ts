@@ -3,7 +3,6 @@
  * length, since LMDB cannot shorten it, and a hole is filled again when LMDB reuses its page.
  */
 import { statfsSync } from 'node:fs';
-import { constants } from 'node:os';
 
 import { type Call, native } from '../../../common/io/native.ts';
 
@@ -41,17 +40,22 @@ export function joinedExtents(extents: readonly Extent[]): readonly Extent[] {
   );
 }
 
+/** The extents without their first `bytes`. */
+export function* extentsAfter(extents: readonly Extent[], bytes: number): IterableIterator<Extent> {
+  let left = bytes;
+  for (const { from, to } of extents) {
+    if (from + left < to) yield { from: from + left, to };
+    left = Math.max(0, left - (to - from));
+  }
+}
+
 /**
  * Returns a function that makes a hole, or undefined if the directory's files can have none. The function returns
- * false if the file system refuses, and throws if the disk fails.
+ * false if that fails. Nothing is lost then, since the pages are unused.
  */
 export function holeMakerFor(dir: string): ((fd: number, extent: Extent) => boolean) | undefined {
   const koffi = native();
   if (koffi === undefined || !takesHoles(dir)) return undefined;
   const allocate = koffi.load('').func('int fallocate(int, int, int64_t, int64_t)') as Call; // As declared in C.
-  return (fd, { from, to }) => {
-    if (allocate(fd, PUNCH_HOLE, from, to - from) === 0) return true;
-    if (koffi.errno() !== constants.errno.EIO) return false;
-    throw Object.assign(new Error('EIO: i/o error, fallocate'), { code: 'EIO' });
-  };
+  return (fd, { from, to }) => allocate(fd, PUNCH_HOLE, from, to - from) === 0;
 }

@@ -190,6 +190,8 @@ export class LmdbEnvironment {
   readonly damage: string | undefined;
   /** Whether the check of the tables was skipped at startup, to be done in the background. */
   readonly isUnchecked: boolean;
+  /** A descriptor of `data.mdb` that is open for writing, until `close`. */
+  readonly writableFd: number;
   readonly #root: RootDatabase<Buffer, Buffer>;
   readonly #roots: LmdbRoots;
   readonly #transactions: TransactionQueue;
@@ -200,7 +202,9 @@ export class LmdbEnvironment {
     checkDirectory(dir);
     ({ damage: this.damage, isDeferred: this.isUnchecked } = checkBeforeOpening(dir, check));
     this.#root = open({ ...environmentOptions(dir), ...fixedMap(dir, check.mapSizeMax) });
-    this.#roots = new LmdbRoots(openFile(join(dir, 'data.mdb'), 'r+'));
+    const writable = openFile(join(dir, 'data.mdb'), 'r+');
+    this.writableFd = writable.fd;
+    this.#roots = new LmdbRoots(writable);
     this.#transactions = new TransactionQueue(this.#roots, disk, () => this.#isRefused);
     try {
       this.#checkReaders(dir, 0);

@@ -1,6 +1,4 @@
 /** Opens the real LMDB for the storage engine, with its threads. */
-import { closeSync, openSync } from 'node:fs';
-
 import type { FullDisk } from '../../full-disk.ts';
 import { checkInThread } from '../../integrity/io/check-thread.ts';
 import { awaited } from '../../io/promises.ts';
@@ -8,9 +6,10 @@ import { pagingOf } from '../../prefetch/io/paging.ts';
 import { ImageFile } from '../../snapshots/io/image-file.ts';
 import type { Lmdb, OpeningCheck } from '../lmdb.ts';
 import { pagesOf } from '../meta.ts';
+import { keptBytesOf } from '../page-release.ts';
 import { soon } from './commit-errors.ts';
 import { EarlierLayout } from '../../migration/io/earlier-layout.ts';
-import { holeMakerFor } from './holes.ts';
+import { extentsAfter, holeMakerFor } from './holes.ts';
 import { JobThread } from './job-thread.ts';
 import { LmdbEnvironment, type MapLimit } from './lmdb-environment.ts';
 
@@ -52,15 +51,9 @@ function pageReleaserFor(dir: string, environment: LmdbEnvironment): Lmdb['relea
     const { file } = environment;
     if (pagesOf(file.meta.free) > FREE_LIST_PAGES_MAX) return;
     const extents = file.unusedExtents(environment.oldestRead);
-    // The file is opened by its descriptor, since its name may belong to another file by now.
-    const fd = openSync(`/proc/self/fd/${file.fd}`, 'r+');
-    try {
-      for (const extent of extents) {
-        if (!makeHole(fd, extent)) return;
-        yield;
-      }
-    } finally {
-      closeSync(fd);
+    for (const extent of extentsAfter(extents, keptBytesOf(file))) {
+      if (!makeHole(environment.writableFd, extent)) return;
+      yield;
     }
   };
 }

@@ -16,6 +16,13 @@ describe('a server with little memory', () => {
     );
   });
 
+  it('lets piazza-server start in a container of 200M', () => {
+    const complaintAt = (bytes: number): unknown =>
+      memoryComplaint('piazza-server', { memoryLimitBytes: bytes }, bytes);
+    expect(complaintAt(200e6)).to.equal(undefined);
+    expect(complaintAt(189 * MIB)).to.match(/at least 192/);
+  });
+
   it('counts the slaves that it starts', () => {
     const ring = { memoryLimitBytes: 0, withSlaves: 3 };
     expect(memoryComplaint('coordination-server', ring, 448 * MIB)).to.equal(undefined);

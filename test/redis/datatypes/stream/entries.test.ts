@@ -120,6 +120,12 @@ describe('XREAD', () => {
     for (const id of [1, 2, 3]) model.answer([...argsOf(`XADD s ${id} f`), Buffer.alloc(65 << 20)]);
     expect(entryCountIn(model.answer(argsOf('XREAD STREAMS s 0')))).to.equal(3);
     expect(model.answer(argsOf('XREAD STREAMS s s s 0 0 0'))).to.equal(REPLY_TOO_LONG.failure);
+    model.answer(argsOf('XGROUP CREATE s g 0'));
+    expect(model.answer(argsOf('XREADGROUP GROUP g c STREAMS s s s > 0 0')))
+      .to.have.property('text')
+      .that.matches(/^LIMIT .* with COUNT/);
+    expect(model.effects, 'nothing is delivered').to.deep.equal([]);
+    expect(entryCountIn(model.answer(argsOf('XREADGROUP GROUP g c COUNT 1 STREAMS s >')))).to.equal(1);
   });
 });
 

@@ -6,6 +6,7 @@ import { invariant } from '../../../../src/common/invariant.ts';
 import { slotOf } from '../../../../src/common/slot.ts';
 import { instant, stamp } from '../../../../src/common/time.ts';
 import { commandOf, runOf } from '../../../../src/redis/commands/registry.ts';
+import { takesPages } from '../../../../src/slave/persistence/page-budget.ts';
 import { movedToOwner, refusalOf } from '../../../../src/slave/serving/requests/authority.ts';
 import { readCommitted } from '../../../../src/slave/serving/reads/committed-reads.ts';
 import { effectsOf } from '../../../../src/slave/log/entry.ts';
@@ -123,6 +124,30 @@ describe('a write', () => {
     expect([set(2_000), set(600), set(600), set(10)]).to.deep.equal(['NOSPACE', 'OK', 'NOSPACE', 'OK']);
     a.feed({ kind: 'space', isLow: false, roomBytes: 1_000 });
     expect(set(600)).to.equal('OK');
+  });
+
+  it('is refused if the pages of its many keys do not fit, even if it deletes them', () => {
+    const a = alone();
+    Object.defineProperty(a.state.host.tables, 'bytes', { value: 1 << 30 });
+    const del = (count: number, roomBytes: number, freeBytes: number): unknown => {
+      a.feed({ kind: 'space', isLow: true, roomBytes, freeBytes });
+      const request = {
+        ...a.request(`DEL ${K1}`, { grows: false }),
+        keys: Array.from({ length: count }, () => key(Buffer.from(K1))),
+      };
+      a.feed({ kind: 'requests', requests: [request] });
+      a.persist();
+      return a.replies.get(request.ticket);
+    };
+    expect([del(300, 1_000, 1 << 20), del(300, 0, 1 << 20)]).to.deep.equal(['NOSPACE', 'NOSPACE']);
+    expect([del(200, 0, 1 << 20), del(200, 0, 1 << 20), del(64, 0, 0)]).to.deep.equal(['0', 'NOSPACE', '0']);
+  });
+
+  it('waits while a larger one waits for pages', () => {
+    const { host } = alone().state;
+    Object.defineProperty(host.tables, 'bytes', { value: 1 << 30 });
+    host.roomBytes = 1 << 20;
+    expect([64, 1, 200, 1].map((keys) => takesPages(host, keys))).to.deep.equal([true, true, false, false]);
   });
 
   it('is given up when its time is over: uncertain, since it was logged (W2)', () => {
