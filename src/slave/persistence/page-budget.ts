@@ -16,9 +16,16 @@ const KEYS_MIN = 64;
 
 const pageBytesOf = (host: Host, keys: number): number => Math.min(host.tables.bytes, keys * PAGE_BYTES);
 
-/** Whether a write's pages can never be stored. Without any room it cannot wait, so the keys before it count too. */
-export const exceedsPages = (host: Host, keys: number): boolean =>
-  keys > KEYS_MIN && pageBytesOf(host, host.roomBytes > 0 ? keys : host.unstoredKeys + keys) > host.freeBytes;
+/** Whether a write's pages can never be stored. If it cannot wait, the keys before it count too. */
+export const exceedsPages = (host: Host, keys: number, canWait = host.roomBytes > 0): boolean =>
+  keys > KEYS_MIN && pageBytesOf(host, canWait ? keys : host.unstoredKeys + keys) > host.freeBytes;
+
+/** Counts the keys that a round writes in one partition, unless they do not fit. A round holds keys, so it cannot wait. */
+export function takesPagesAtOnce(host: Host, keys: number): boolean {
+  if (exceedsPages(host, keys, false)) return false;
+  if (host.roomBytes < Infinity) host.unstoredKeys += keys;
+  return true;
+}
 
 /**
  * Counts a write's keys, unless it must wait. Without any room it does not, since reads would queue up behind it. While

@@ -61,6 +61,18 @@ describe('a hold', () => {
     expect(owner.state.replicas[scene.ring.partitionOf(scene.b)].prepared.hold).to.equal(undefined);
   });
 
+  it('ends without a write if the pages of its keys do not fit on the disk', () => {
+    const scene = new Scene();
+    const owner = scene.ownerOf(scene.b);
+    const keys = [scene.a, ...Array.from({ length: 100 }, (_, at) => `{${scene.b}}${at}`)];
+    scene.say('MSET', ...keys.flatMap((name) => [name, '1']));
+    Object.defineProperty(owner.state.host.tables, 'bytes', { value: 1 << 30 });
+    owner.feed({ kind: 'space', isLow: false, roomBytes: 0, freeBytes: 100_000 });
+    expect(JSON.stringify(scene.say('DEL', ...keys))).to.include('NOSPACE');
+    expect(scene.say('EXISTS', ...keys)).to.equal(101);
+    expect(scene.say('DEL', ...keys.slice(0, 10))).to.equal(10);
+  });
+
   it('outlasts a late step of an earlier round', () => {
     const scene = new Scene();
     const earlier = scene.hold('run', scene.b);

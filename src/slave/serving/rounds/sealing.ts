@@ -11,6 +11,7 @@ import { pageKey } from '../../../redis/keyspace/pages/write-set-pages.ts';
 import type { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { SEAL, SEAL_KEY, type SealRecord } from '../../../redis/rounds/records.ts';
 import type { Outcome, Run, Stage } from '../../../redis/rounds/steps.ts';
+import { takesPagesAtOnce } from '../../persistence/page-budget.ts';
 import type { Doing } from './doing.ts';
 import { noteUses } from './holding-steps.ts';
 import { PlainWork } from './plain-work.ts';
@@ -20,6 +21,8 @@ const SEAL_BYTES_MAX = withSpare(VALUE_BYTES_MAX);
 const TOO_LARGE = new CommandError(
   fault('LIMIT', 'commands over several partitions change at most 128 MiB in each of them'),
 );
+
+const NO_PAGES = new CommandError(fault('NOSPACE'));
 
 const idTaken: Outcome = {
   kind: 'failed',
@@ -66,6 +69,7 @@ export function seal(doing: Doing, { tangled, uses, pieces }: Run): Outcome {
   const ran = work.run(pieces);
   if (ran.kind === 'strayed') return ran;
   const { effects, writeSet } = work;
+  if (!takesPagesAtOnce(doing.state.host, effects.length)) throw NO_PAGES;
   const others = new KeyMap<Key>();
   for (const key of [...hold.keys.list(), ...work.usedKeys]) others.set(key, key);
   if (others.size > 0) for (const { key } of effects) if (!isHidden(key)) others.delete(key);
