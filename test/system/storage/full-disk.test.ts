@@ -5,12 +5,12 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import type { Task } from '../../src/common/task.ts';
-import { FullDisk } from '../../src/storage/full-disk.ts';
-import { platformIn } from '../../src/storage/io/node-platform.ts';
-import { awaited, promiseOf } from '../../src/storage/io/promises.ts';
-import { storageLimits } from '../../src/storage/limits.ts';
-import { SegmentLog } from '../../src/storage/wal/segment-log.ts';
+import type { Task } from '../../../src/common/task.ts';
+import { FullDisk } from '../../../src/storage/full-disk.ts';
+import { platformIn } from '../../../src/storage/io/node-platform.ts';
+import { awaited, promiseOf } from '../../../src/storage/io/promises.ts';
+import { storageLimits } from '../../../src/storage/limits.ts';
+import { SegmentLog } from '../../../src/storage/wal/segment-log.ts';
 
 describe('a store whose disk may be full', () => {
   let dir: string;
