@@ -152,10 +152,9 @@ export class SavedFiles {
   /** Moves the dump into place. The temporary file must be complete and on disk. */
   async publish({ dump, appendOnly }: Targets): Promise<void> {
     const paths = [this.#dump, ...this.#appendOnlyPaths];
-    // The new list leaves out a dump that was touched, so it is kept while it can still be told from a foreign one.
-    if ((await this.#isDumpListed()) && !(await this.#isOwn(this.#dump))) await this.#keepByLink(this.#dump);
+    const isKept = await this.#keepTouched(dump);
     await this.#list([...(await this.#ownAmong(paths)), await fingerprintOf(this.temporary)]);
-    if (dump) await this.#replace(this.#dump);
+    if (dump) await (isKept ? this.#name(this.#dump) : this.#replace(this.#dump));
     if (appendOnly) await this.#publishAppendOnly();
     // Unlist the replaced dumps: if one is put back later, it is somebody's backup and must be kept.
     await this.#list(await this.#ownAmong(paths));
@@ -167,6 +166,13 @@ export class SavedFiles {
 
   get #listPath(): string {
     return join(this.#places.home, 'saved');
+  }
+
+  /** The next list leaves out a dump that was touched, so it is kept while it can still be told from a foreign one. */
+  async #keepTouched(isReplaced: boolean): Promise<boolean> {
+    if (!(await this.#isDumpListed()) || (await this.#isOwn(this.#dump))) return false;
+    if (!isReplaced || !(await this.#keepByLink(this.#dump))) await this.keepDump();
+    return true;
   }
 
   get #appendOnlyPaths(): readonly string[] {
@@ -284,10 +290,9 @@ export class SavedFiles {
    * Otherwise a backup job that does this leaves another copy each time.
    */
   async #keptNameOf(path: string): Promise<KeptName> {
-    if (path !== this.#dump) return keptNameOf(path);
+    if (path !== this.#dump || !(await this.#isDumpListed())) return keptNameOf(path);
     const kept = `${path}${KEPT}${TOUCHED}`;
-    const isDone = (await unlessAbsent(identityOf(kept))) === (await identityOf(path));
-    return isDone || (await this.#isDumpListed()) ? { kept, isDone } : keptNameOf(path);
+    return { kept, isDone: (await unlessAbsent(identityOf(kept))) === (await identityOf(path)) };
   }
 
   async #isDumpListed(): Promise<boolean> {
