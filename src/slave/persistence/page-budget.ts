@@ -20,11 +20,23 @@ const pageBytesOf = (host: Host, keys: number): number => Math.min(host.tables.b
 export const exceedsPages = (host: Host, keys: number, canWait = host.roomBytes > 0): boolean =>
   keys > KEYS_MIN && pageBytesOf(host, canWait ? keys : host.unstoredKeys + keys) > host.freeBytes;
 
-/** Counts the keys that a round writes in one partition, unless they do not fit. A round holds keys, so it cannot wait. */
-export function takesPagesAtOnce(host: Host, keys: number): boolean {
-  if (exceedsPages(host, keys, false)) return false;
-  if (host.roomBytes < Infinity) host.unstoredKeys += keys;
-  return true;
+/** Whether the write is to wait for a checkpoint. That is of no use if the keys before it take little of the room. */
+const needsCheckpoint = (host: Host, keys: number): boolean =>
+  host.unstoredKeys >= KEYS_MIN &&
+  pageBytesOf(host, host.unstoredKeys) > (ROOM_SHARE / 2) * host.roomBytes &&
+  pageBytesOf(host, host.unstoredKeys + keys) > ROOM_SHARE * host.roomBytes;
+
+/**
+ * Counts the keys that a round writes in one partition, unless they do not fit. A round holds keys, so it cannot wait: it
+ * only brings the checkpoint forward.
+ */
+export function takesPagesAtOnce(host: Host, keys: number): 'yes' | 'later' | 'never' {
+  if (host.roomBytes === Infinity) return 'yes';
+  if (exceedsPages(host, keys)) return 'never';
+  const fits = !exceedsPages(host, keys, false);
+  if (!fits || (host.roomBytes > 0 && needsCheckpoint(host, keys))) host.isShortOfPages = true;
+  if (fits) host.unstoredKeys += keys;
+  return fits ? 'yes' : 'later';
 }
 
 /**
@@ -33,9 +45,7 @@ export function takesPagesAtOnce(host: Host, keys: number): boolean {
  */
 export function takesPages(host: Host, keys: number): boolean {
   if (host.roomBytes === Infinity || keys === 0) return true;
-  const bytes = pageBytesOf(host, host.unstoredKeys + keys);
-  const isTooMuch = host.unstoredKeys >= KEYS_MIN && bytes > ROOM_SHARE * host.roomBytes;
-  const mustWait = host.roomBytes > 0 && (host.isShortOfPages || isTooMuch);
+  const mustWait = host.roomBytes > 0 && (host.isShortOfPages || needsCheckpoint(host, keys));
   if (mustWait) host.isShortOfPages = true;
   else host.unstoredKeys += keys;
   return !mustWait;

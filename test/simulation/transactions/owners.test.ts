@@ -71,6 +71,18 @@ describe('a hold', () => {
     expect(JSON.stringify(scene.say('DEL', ...keys))).to.include('NOSPACE');
     expect(scene.say('EXISTS', ...keys)).to.equal(101);
     expect(scene.say('DEL', ...keys.slice(0, 10))).to.equal(10);
+    expect([scene.say('FLUSHALL'), scene.say('DBSIZE')]).to.deep.equal(['OK', 0]);
+  });
+
+  it('is tried again after a checkpoint if only the keys before it keep its pages from fitting', () => {
+    const scene = new Scene();
+    const owner = scene.ownerOf(scene.b);
+    Object.defineProperty(owner.state.host.tables, 'bytes', { value: 1 << 30 });
+    owner.feed({ kind: 'space', isLow: false, roomBytes: 5_000_000, freeBytes: 600_000 });
+    for (const batch of [1, 2, 3]) {
+      const keys = [scene.a, ...Array.from({ length: 100 }, (_, at) => `{${scene.b}}${batch}:${at}`)];
+      expect(scene.say('MSET', ...keys.flatMap((name) => [name, '1']))).to.equal('OK');
+    }
   });
 
   it('outlasts a late step of an earlier round', () => {

@@ -14,6 +14,7 @@ import type { AllKeys, Effect } from '../../../redis/keyspace/entry.ts';
 import { NEVER } from '../../../redis/keyspace/time.ts';
 import { type DatabaseChanges, isFlushed } from '../../../redis/rounds/databases.ts';
 import { catalogOf, outlastsFlushOfRing } from '../../../redis/search/catalog.ts';
+import { exceedsPages } from '../../persistence/page-budget.ts';
 import type { Doing } from './doing.ts';
 
 /** The partition as the round's other effects find it. */
@@ -57,7 +58,7 @@ function emptiedOf({ base, hold, state }: Doing, keys: Keys, changes: DatabaseCh
   const used = usedIn(keys);
   const live = [...used].filter((stored) => !map.isDiscarded(stored));
   const flushed = live.filter((stored) => isFlushed(changes, map.selected(stored)));
-  const few = deletionsIn(keys, flushed, fewIn(state));
+  const few = affordable(state, deletionsIn(keys, flushed, fewIn(state)));
   // A new table would lack the pages that the round has stored ahead. It needs no map, which makes reads faster again.
   const mayReplace = flushed.length === live.length && hold.seal === undefined;
   if (mayReplace && (few === undefined || (map.isSwapped && changes.dropsIndexes)))
@@ -72,6 +73,10 @@ function emptiedOf({ base, hold, state }: Doing, keys: Keys, changes: DatabaseCh
   if (effects === undefined) throw NO_SPARE;
   return { isReplaced: false, map: discarding ?? map, effects };
 }
+
+/** A flush is the cure for a full disk, so it must not need a page for each key there. */
+const affordable = ({ host }: Doing['state'], deletions?: readonly Effect[]): readonly Effect[] | undefined =>
+  deletions !== undefined && exceedsPages(host, deletions.length, false) ? undefined : deletions;
 
 function fewIn({ view, host }: Doing['state']): RangeLimit {
   const partitions = view?.settings.partitions ?? 1;

@@ -24,6 +24,10 @@ const TOO_LARGE = new CommandError(
 
 const NO_PAGES = new CommandError(fault('NOSPACE'));
 
+const NO_PAGES_YET = new CommandError(
+  fault('TRYAGAIN', 'a slave with little disk space must store earlier writes first'),
+);
+
 const idTaken: Outcome = {
   kind: 'failed',
   error: fault('TRYAGAIN', 'a new page has the id of another').text,
@@ -69,7 +73,7 @@ export function seal(doing: Doing, { tangled, uses, pieces }: Run): Outcome {
   const ran = work.run(pieces);
   if (ran.kind === 'strayed') return ran;
   const { effects, writeSet } = work;
-  if (!takesPagesAtOnce(doing.state.host, effects.length)) throw NO_PAGES;
+  takePages(doing, effects.length);
   const others = new KeyMap<Key>();
   for (const key of [...hold.keys.list(), ...work.usedKeys]) others.set(key, key);
   if (others.size > 0) for (const { key } of effects) if (!isHidden(key)) others.delete(key);
@@ -80,6 +84,11 @@ export function seal(doing: Doing, { tangled, uses, pieces }: Run): Outcome {
   putSeal(doing, { round, hasAllKeys, keys: others.list(), effects, planted: writeSet.planted, staged });
   hold.changes = work.changes;
   return ran;
+}
+
+function takePages({ state }: Doing, keys: number): void {
+  const takes = takesPagesAtOnce(state.host, keys);
+  if (takes !== 'yes') throw takes === 'never' ? NO_PAGES : NO_PAGES_YET;
 }
 
 function putSeal({ hold, base }: Doing, record: SealRecord): void {
