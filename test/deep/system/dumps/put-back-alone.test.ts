@@ -4,9 +4,9 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { dumpOf } from '../../redis/rdb/dump-bytes.ts';
-import { askOnce } from '../../support/clients/asking.ts';
-import { type PiazzaServer, piazzaServers, removeAll } from '../../support/processes/piazza-servers.ts';
+import { dumpOf } from '../../../redis/rdb/dump-bytes.ts';
+import { askOnce } from '../../../support/clients/asking.ts';
+import { type PiazzaServer, piazzaServers, removeAll } from '../../../support/processes/piazza-servers.ts';
 
 const ask = ({ host, port }: PiazzaServer, ...commands: readonly string[]): Promise<string> =>
   askOnce({ host, port }, ...commands);

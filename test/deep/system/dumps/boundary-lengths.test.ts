@@ -6,12 +6,18 @@ import { spawnSync } from 'node:child_process';
 
 import { expect } from 'chai';
 
-import { decodeReply } from '../../../src/redis/resp/scanner.ts';
-import { RedisConnection } from '../../support/clients/redis-connection.ts';
-import { removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
-import { until } from '../../support/processes/program.ts';
-import { connected, describeWith, redis7, redis8, startServer } from '../../support/processes/real-redis.ts';
-import { sortedReply } from '../../support/unordered.ts';
+import { decodeReply } from '../../../../src/redis/resp/scanner.ts';
+import { RedisConnection } from '../../../support/clients/redis-connection.ts';
+import { removeAll, startPiazzaServers } from '../../../support/processes/piazza-servers.ts';
+import { until } from '../../../support/processes/program.ts';
+import {
+  connected,
+  describeWith,
+  redis7,
+  redis8,
+  startServer,
+} from '../../../support/processes/real-redis.ts';
+import { sortedReply } from '../../../support/unordered.ts';
 
 type Command = readonly (string | Buffer)[];
 

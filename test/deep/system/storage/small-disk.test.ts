@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { spaceOf } from '../../../src/common/disk-space.ts';
-import { filled, FILLING_VALUE, isTaken } from '../../support/processes/filling.ts';
-import { type PiazzaServer, piazzaServers } from '../../support/processes/piazza-servers.ts';
-import { until } from '../../support/processes/program.ts';
-import { SmallDisk } from '../../support/processes/small-disk.ts';
+import { spaceOf } from '../../../../src/common/disk-space.ts';
+import { filled, FILLING_VALUE, isTaken } from '../../../support/processes/filling.ts';
+import { type PiazzaServer, piazzaServers } from '../../../support/processes/piazza-servers.ts';
+import { until } from '../../../support/processes/program.ts';
+import { SmallDisk } from '../../../support/processes/small-disk.ts';
 
 const MIB = 1 << 20;
 
