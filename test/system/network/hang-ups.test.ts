@@ -153,7 +153,8 @@ for (const kind of SOCKETS)
       ]);
       scene.echo.tickets[0].answer(OK);
       while (scene.echo.tickets.length < 2) await new Promise(setImmediate);
-      client.socket.end();
+      // The end must have left before the work begins, since the system tells when it came.
+      await new Promise((resolve) => client.socket.end(resolve));
       // eslint-disable-next-line eslint-js/no-restricted-syntax -- The work outlasts the time after which a client has given up.
       for (const end = performance.now() + GIVEN_UP_MS + 50; performance.now() < end;);
       await until('its end is noticed', () => scene.echo.connections[0].hasHungUp());

@@ -181,7 +181,7 @@ export const SUBCOMMANDS: ReadonlyMap<string, readonly [gateway: string, slave?:
   ...each<[string]>('help', ['NOAUTH in in in']),
   ...each<[string]>('gateway reader mesh', ['internal internal internal internal']),
   ...each<[string]>(
-    'resume again heard transact batch written watch three as at script part scanpart keyspart cursorpart databases flush changes',
+    'resume again heard transact batch recall written watch three as at script part scanpart keyspart cursorpart databases flush changes',
     ['NOAUTH NOPERM NOPERM internal'],
   ),
   ...each<[string]>('unwatch block await unblock delivered unblockall served', [
