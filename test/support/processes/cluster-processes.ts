@@ -157,14 +157,15 @@ export class ClusterProcesses {
   async startSlave(id: string): Promise<void> {
     const { port, peerPort, readPort, nodePort, dir } = this.location(id);
     const ports = ['--port', `${port}`, '--peer-port', `${peerPort}`, '--read-port', `${readPort}`];
+    // Only these slaves have a node port, and earlier releases do not know the option.
+    const hasGateway = this.#options.coordination?.some((arg) => /two-phase|raft/.test(arg)) === true;
     const options = [
       '--id',
       id,
       '--dir',
       dir,
       ...ports,
-      '--node-port',
-      `${nodePort}`,
+      ...(hasGateway ? ['--node-port', `${nodePort}`] : []),
       '--coordination',
       `${HOST}:${this.ports.peerPort}`,
       ...(this.#options.slave ?? []),
