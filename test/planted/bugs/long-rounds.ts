@@ -93,7 +93,7 @@ export const longRounds: readonly Bug[] = [
     edits: [
       {
         file: 'src/redis/frontend/connections/input-end.ts',
-        find: "if (!this.#client.wantsReply) return 'no';",
+        find: "if (!this.#client.wantsReply || this.#isMutedAhead) return 'no';",
         replace: '',
       },
     ],

@@ -102,6 +102,23 @@ describe('a job that is given up', () => {
     expectNotRun(scene, () => run.release());
   });
 
+  it('runs if its client wants no replies, and has waited for one that has sent and closed', () => {
+    const scene = new Scene();
+    const { ring, a, b } = scene;
+    const long = longScript(scene);
+    const port = new Port(ring.gateways[1], ring.cluster.settings.failureTimeoutMs, 16);
+    const counts = ['CLIENT REPLY OFF', `INCR {${a}}hits`, `INCR {${b}}hits`];
+    port.connect().send(counts).close();
+    ring.pass(10);
+    const wire = port.connect().send(counts);
+    ring.pass(2 * GIVEN_UP_MS);
+    wire.close();
+    ring.pass(100);
+    long.end();
+    ring.pass(2_000);
+    expect(scene.say('MGET', `{${a}}hits`, `{${b}}hits`)).to.deep.equal(['2', '2']);
+  });
+
   it('runs if its client wants no replies', () => {
     const scene = new Scene();
     const { ring, a, b } = scene;

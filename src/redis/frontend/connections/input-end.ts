@@ -9,6 +9,8 @@ import { isUncertain, refusalIn } from '../../../common/fault.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import type { Clock } from '../../../common/runner.ts';
 import { LONG_AGO } from '../../../common/time.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import { isGreeting } from '../../resp/piazza/subcommands.ts';
 import type { Request } from '../../resp/request.ts';
 import { SIGN } from '../../resp/scanner.ts';
@@ -59,6 +61,8 @@ export class InputEnd {
   #idleMsAtProgress = 0;
   /** Whether the connection has had no command but its login, and there were departures whenever input has come. */
   #mayWait = true;
+  /** Whether the commands that wait for departures turn replies off. */
+  #isMutedAhead = false;
 
   constructor(client: Client, socket: Socket, deps: InputEndDeps) {
     this.#client = client;
@@ -89,7 +93,12 @@ export class InputEnd {
     if (client.user === undefined && !isServer) return false;
     this.#mayWait = false;
     const command = new SuspendedCommand(client);
-    const waits = !isServer && this.#deps.departures.holds(client, () => command.resume());
+    const resume = (): void => {
+      this.#isMutedAhead = false;
+      command.resume();
+    };
+    const waits = !isServer && this.#deps.departures.holds(client, resume);
+    this.#isMutedAhead = waits && batch.some(mutes);
     if (waits) command.suspend();
     return waits;
   }
@@ -110,7 +119,7 @@ export class InputEnd {
   /** Whether the client that has hung up has given up. A thread that was busy meanwhile must ask the system. */
   #verdict(): 'yes' | 'no' | 'perhaps' {
     const { clock } = this.#deps;
-    if (!this.#client.wantsReply) return 'no';
+    if (!this.#client.wantsReply || this.#isMutedAhead) return 'no';
     const isLate = clock.now() - this.#progressAt >= GIVEN_UP_MS;
     if (isLate && clock.idleMs() - this.#idleMsAtProgress >= IDLE_MS_MIN) return 'yes';
     const silenceMs = this.#silenceMs();
@@ -138,6 +147,9 @@ export class InputEnd {
     if (this.isOver && isClusterFailure(reply, raw)) this.#client.closeAfterReplies();
   }
 }
+
+const mutes = ({ args: [name = EMPTY, subcommand = EMPTY, mode = EMPTY] }: Request): boolean =>
+  isKeyword(name, 'client') && isKeyword(subcommand, 'reply') && !isKeyword(mode, 'on');
 
 /** Whether the reply, decoded or raw, says that the cluster has failed to run the command. */
 function isClusterFailure(reply: Reply, raw: Buffer | undefined): boolean {
