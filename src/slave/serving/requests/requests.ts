@@ -58,7 +58,7 @@ import { park, parkForCooldown, parksForCooldown, takeReleased } from './parked.
 import { type HoldingStep, isOfRound, isSettling, type Look, maySpan, type Request } from '../../request.ts';
 import type { Lock } from '../../log/seal.ts';
 import { dedupTableOf, type PendingEntry, wokenBy, WriteBatch } from '../writes/write-batch.ts';
-import { admit, NOREPLICAS, permissionFor } from './write-admission.ts';
+import { admit, NOREPLICAS, permissionFor, refusalOfEffects } from './write-admission.ts';
 
 export function onRequests(state: State, requests: readonly Request[]): void {
   const batch = new WriteBatch(state);
@@ -315,7 +315,9 @@ function evaluateNew(
   if (lock !== undefined) return awaitLock(state, replica, request, lock);
   if (awaitsProbe(state, replica, request, writeSet)) return 'later';
   countLookupsOf(state, writeSet);
-  const isKept = batch.kept.admit(dedupTable, request, found, writeSet.effects);
+  const isKept =
+    refusalOfEffects(state, request, writeSet) ??
+    batch.kept.admit(dedupTable, request, found, writeSet.effects);
   if (typeof isKept !== 'boolean') return isKept;
   const blocked = blockedBy(found, waiter, writeSet);
   // A write with a client's sequence number (`PIAZZA ONCE`) is logged even if it changed nothing. Otherwise a delayed

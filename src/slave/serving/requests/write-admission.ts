@@ -3,6 +3,7 @@ import { fault, noGoodReplicas, refusalIn } from '../../../common/fault.ts';
 import { Failure } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { totalLength } from '../../../common/util/slices.ts';
+import type { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { oom, oomInExec } from '../../../redis/resp/errors.ts';
 import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
 import { exceedsPages, takesPages } from '../../persistence/page-budget.ts';
@@ -70,6 +71,30 @@ function takesRoom({ args, grows }: Request, host: Host): boolean {
   if (bytes > host.roomBytes) return false;
   host.admittedBytes = bytes;
   return true;
+}
+
+/** Fewer bytes than this fit into the reserve, and the log may have only a patch of them. */
+const UNCOUNTED_BYTES = 256 << 10;
+
+/**
+ * Like `takesRoom`, for what an evaluated write stores beyond its arguments, as COPY and scripts do. That is logged, and
+ * then stored in the tables.
+ */
+export function refusalOfEffects(
+  { host }: State,
+  request: Request,
+  { effects }: WriteSet,
+): Failure | undefined {
+  if (host.roomBytes === Infinity || isSettling(request)) return undefined;
+  const storedBytes = effects.reduce(
+    (sum, effect) => sum + (effect.kind === 'put' ? effect.value.length : 0),
+    0,
+  );
+  const moreBytes = storedBytes - (request.grows ? totalLength(request.args) : 0);
+  if (moreBytes <= UNCOUNTED_BYTES) return undefined;
+  if (2 * (host.admittedBytes + moreBytes) > host.freeBytes) return NOSPACE;
+  host.admittedBytes += moreBytes;
+  return undefined;
 }
 
 /** A round that waited for room would keep its held keys from the eviction that it waits for (Y3). */

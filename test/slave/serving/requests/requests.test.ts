@@ -126,6 +126,14 @@ describe('a write', () => {
     expect(set(600)).to.equal('OK');
   });
 
+  it('is refused if a short command would store more than the disk can take', () => {
+    const a = alone();
+    a.run(`SET {${K1}}1 ${'x'.repeat(400_000)}`);
+    a.feed({ kind: 'space', isLow: false, roomBytes: 500_000, freeBytes: 1_200_000 });
+    const copies = [2, 3].map((at) => a.run(`COPY {${K1}}1 {${K1}}${at}`));
+    expect([...copies, a.run(`DEL {${K1}}1 {${K1}}2 {${K1}}3`)]).to.deep.equal(['1', 'NOSPACE', '2']);
+  });
+
   it('is refused if the pages of its many keys do not fit, even if it deletes them', () => {
     const a = alone();
     Object.defineProperty(a.state.host.tables, 'bytes', { value: 1 << 30 });
