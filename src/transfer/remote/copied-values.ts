@@ -12,6 +12,7 @@ import { MODULE_VALUE } from '../../redis/rdb/values/module.ts';
 import { isVectorSet } from '../apply/vector-sets.ts';
 import { moveError } from '../move-error.ts';
 import type { RemoteDatabase } from './database.ts';
+import { misreadBytesIn } from './misread-streams.ts';
 import { isOfOtherType } from './pages.ts';
 import { linksOf } from './series-links.ts';
 import { type RemoteKey, valuesOf } from './values.ts';
@@ -43,6 +44,15 @@ async function checkVectorSet(database: RemoteDatabase, key: Key): Promise<void>
   if (Number(members) <= PLACED_MAX.atOnce) return;
   throw moveError(
     `the vector set ${quoted(keyBytes(key))} has more than ${PLACED_MAX.atOnce} members, and Redis would not find all of them after a copy by DUMP: leave it out with --skip, or let Redis load a backup`,
+  );
+}
+
+/** @throws RefusedError if the value is a stream that some releases of Redis and Valkey would crash at. */
+export function checkStream({ key, value }: RemoteKey): void {
+  const bytes = value !== undefined && 'payload' in value ? misreadBytesIn(value.payload) : undefined;
+  if (bytes === undefined) return;
+  throw moveError(
+    `the stream ${quoted(keyBytes(key))} has a field or value of ${bytes} bytes, at which the target's release crashes: update the target, or leave the stream out with --skip`,
   );
 }
 

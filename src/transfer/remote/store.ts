@@ -14,6 +14,7 @@ import type { Context } from '../context.ts';
 import { RefusedError, UnreachableError } from '../../client/errors.ts';
 import { aboutDataServer, type Endpoint, type Master, mastersOf, refusalOf, RemoteServer } from './server.ts';
 import { type Abilities, RemoteDatabase, NO_KEY } from './database.ts';
+import { misreadsStreams } from './misread-streams.ts';
 import { librariesAt } from './libraries.ts';
 import { COUNTED_TOGETHER, type KeyCount, type Keyspace, keyspaceOf, sumOfKeyspaces } from './keyspace.ts';
 import type { CatalogItem } from '../../redis/dumps/indexes/catalog-item.ts';
@@ -63,6 +64,8 @@ export class RemoteStore {
   readonly isPiazza: boolean;
   /** The Redis version that the store reports. */
   readonly version: string;
+  /** Whether it is a release that crashes at a stream with an item of certain lengths in a payload. */
+  readonly misreadsStreams: boolean;
   readonly #runId: string | undefined;
   readonly masters: readonly Master[];
   /** Database 0, which every store has. */
@@ -96,6 +99,7 @@ export class RemoteStore {
     this.name = name;
     this.isPiazza = facts.about.has('piazza_version');
     this.version = facts.about.get('redis_version') ?? '';
+    this.misreadsStreams = !this.isPiazza && misreadsStreams(facts.about);
     this.#runId = facts.about.get('run_id');
     this.masters = facts.masters;
     this.#abilities = facts.abilities;

@@ -75,6 +75,7 @@ export function scanMoverOut(context: Context, options: MoveOutOptions): ScanMov
       listener: markers,
       skip: options.skip,
       isForRedis: !other.isPiazza,
+      misreadsStreams: other.misreadsStreams,
       wallMs: () => context.world.wallMs(),
       signal,
       awaitLastReports: () => markers.awaitReports(fenceId),

@@ -6,7 +6,7 @@ import type { Key } from '../../common/ids.ts';
 import type { Keyspace } from '../remote/keyspace.ts';
 import type { RemoteStore } from '../remote/store.ts';
 import { type Listener, RemoteTracking } from '../remote/tracking.ts';
-import { copiedValuesOf, valuesForRedisOf } from '../remote/copied-values.ts';
+import { checkStream, copiedValuesOf, valuesForRedisOf } from '../remote/copied-values.ts';
 import type { RemoteKey } from '../remote/values.ts';
 import type { Pages, ScanSource } from './endpoints.ts';
 import type { CatalogItem } from '../../redis/dumps/indexes/catalog-item.ts';
@@ -20,6 +20,7 @@ export interface SourceOptions {
   readonly skip: readonly string[];
   /** Whether the target is a Redis, which searches the graph in a vector set's payload. Piazza builds its own. */
   readonly isForRedis: boolean;
+  readonly misreadsStreams?: boolean;
   readonly wallMs: () => number;
   readonly signal: AbortSignal;
   /**
@@ -75,10 +76,13 @@ export class StoreSource implements ScanSource {
   }
 
   async *read(number: number, keys: readonly Key[]): AsyncGenerator<readonly RemoteKey[]> {
-    const { store, wallMs, isForRedis } = this.#options;
+    const { store, wallMs, isForRedis, misreadsStreams } = this.#options;
     const database = await store.database(number);
-    if (database === undefined) yield keys.map((key) => ({ key, value: undefined }));
-    else yield* (isForRedis ? valuesForRedisOf : copiedValuesOf)(database, keys, wallMs);
+    if (database === undefined) return yield keys.map((key) => ({ key, value: undefined }));
+    for await (const group of (isForRedis ? valuesForRedisOf : copiedValuesOf)(database, keys, wallMs)) {
+      if (misreadsStreams === true) group.forEach(checkStream);
+      yield group;
+    }
   }
 
   async catalog(): Promise<readonly CatalogItem[]> {
