@@ -20,11 +20,12 @@ const pageBytesOf = (host: Host, keys: number): number => Math.min(host.tables.b
 export const exceedsPages = (host: Host, keys: number, canWait = host.roomBytes > 0): boolean =>
   keys > KEYS_MIN && pageBytesOf(host, canWait ? keys : host.unstoredKeys + keys) > host.freeBytes;
 
-/** Whether the write is to wait for a checkpoint. That is of no use if the keys before it take little of the room. */
+/** Whether the write is to wait for a checkpoint. Unless it must, it does not for keys that take little of the room. */
 const needsCheckpoint = (host: Host, keys: number): boolean =>
   host.unstoredKeys >= KEYS_MIN &&
-  pageBytesOf(host, host.unstoredKeys) > (ROOM_SHARE / 2) * host.roomBytes &&
-  pageBytesOf(host, host.unstoredKeys + keys) > ROOM_SHARE * host.roomBytes;
+  (exceedsPages(host, keys, false) ||
+    (pageBytesOf(host, host.unstoredKeys) > (ROOM_SHARE / 2) * host.roomBytes &&
+      pageBytesOf(host, host.unstoredKeys + keys) > ROOM_SHARE * host.roomBytes));
 
 /**
  * Counts the keys that a round writes in one partition, unless they do not fit. A round holds keys, so it cannot wait: it

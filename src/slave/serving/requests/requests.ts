@@ -15,7 +15,7 @@ import { Interruption, unlessInterrupted } from '../../../redis/frontend/scripti
 import { refusalIn } from '../../../common/fault.ts';
 import { invariant } from '../../../common/invariant.ts';
 import { Failure, NO_LIST, OK, type Reply } from '../../../common/reply.ts';
-import type { Instant } from '../../../common/time.ts';
+import type { Instant, Stamp } from '../../../common/time.ts';
 import { evictionFor } from '../eviction/eviction.ts';
 import { countLookups, lookupsFor } from '../eviction/owners-uses.ts';
 import { weightOf } from '../../../redis/resp/writer.ts';
@@ -301,7 +301,7 @@ function evaluateNew(
   replica: Replica,
   request: Request,
 ): Failure | 'later' | undefined {
-  const { once, own, run, waiter } = request;
+  const { own, run, waiter } = request;
   invariant(run.kind === 'write', 'reads are evaluated elsewhere');
   const dedupTable = dedupTableOf(replica);
   const pendingEntry = batch.pendingEntry(replica);
@@ -325,15 +325,23 @@ function evaluateNew(
   const isLogged = batch.add(pendingEntry, writeSet, request.args) || own !== undefined;
   pendingEntry.isNeeded ||= isLogged;
   const reply = blocked === undefined ? found : block(pendingEntry, blocked, { ...request, run });
-  // If both gateway and client have numbered the write, a long reply is kept only in the client's dedup entry.
-  if (once !== undefined) dedupTable.note(once, reply, now, isKept && own === undefined);
-  if (own !== undefined) dedupTable.note(own.once, reply, now, isKept);
+  noteDone(dedupTable, request, { reply, now, isKept });
   const waiting = waitingOf(request, batch.seqOf(pendingEntry), reply, isLogged);
   follow(replica.traced, request, waiting, state.host);
   answerWithMessages(state, replica, waiting, writeSet.messages);
   if (isKept) batch.count(pendingEntry, weightOf(reply));
   batch.endIfLarge(pendingEntry);
   return undefined;
+}
+
+/** If both gateway and client have numbered the write, a long reply is kept only in the client's dedup entry. */
+function noteDone(
+  dedupTable: ReturnType<typeof dedupTableOf>,
+  { once, own }: Request,
+  { reply, now, isKept }: { readonly reply: Reply; readonly now: Stamp; readonly isKept: boolean },
+): void {
+  if (once !== undefined) dedupTable.note(once, reply, now, isKept && own === undefined);
+  if (own !== undefined) dedupTable.note(own.once, reply, now, isKept);
 }
 
 /** Whether the write would serve a waiter while a gateway may be dead (W15). */

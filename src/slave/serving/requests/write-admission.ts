@@ -92,8 +92,11 @@ export function refusalOfEffects(
   );
   const moreBytes = storedBytes - (request.grows ? totalLength(request.args) : 0);
   if (moreBytes <= UNCOUNTED_BYTES) return undefined;
-  if (2 * (host.admittedBytes + moreBytes) > host.freeBytes) return NOSPACE;
-  host.admittedBytes += moreBytes;
+  // The finish of a seal logs its effects again.
+  const bytes = host.admittedBytes + (isOfRound(request) ? 2 : 1) * moreBytes;
+  // A low disk has no room left, and must still take deletes, which may rewrite pages.
+  if (bytes > (host.isLowOnSpace ? host.freeBytes / 2 : host.roomBytes)) return NOSPACE;
+  host.admittedBytes = bytes;
   return undefined;
 }
 
