@@ -9,6 +9,7 @@ import { seriesReaders } from '../../redis/datatypes/time-series/dumps/rdb-reade
 import { PLACED_MAX } from '../../redis/datatypes/vector-set/dumps/rdb-writer.ts';
 import { exactLengthOf } from '../../redis/rdb/plain.ts';
 import { MODULE_VALUE } from '../../redis/rdb/values/module.ts';
+import { isStream } from '../parts.ts';
 import { isVectorSet } from '../apply/vector-sets.ts';
 import { moveError } from '../move-error.ts';
 import type { RemoteDatabase } from './database.ts';
@@ -49,7 +50,10 @@ async function checkVectorSet(database: RemoteDatabase, key: Key): Promise<void>
 
 /** @throws RefusedError if the value is a stream that some releases of Redis and Valkey would crash at. */
 export function checkStream({ key, value }: RemoteKey): void {
-  const bytes = value !== undefined && 'payload' in value ? misreadBytesIn(value.payload) : undefined;
+  const bytes =
+    value !== undefined && 'payload' in value && isStream(value.payload)
+      ? misreadBytesIn(value.payload)
+      : undefined;
   if (bytes === undefined) return;
   throw moveError(
     `the stream ${quoted(keyBytes(key))} has a field or value of ${bytes} bytes, at which the target's release crashes: update the target, or leave the stream out with --skip`,

@@ -78,7 +78,10 @@ export class StoreSource implements ScanSource {
   async *read(number: number, keys: readonly Key[]): AsyncGenerator<readonly RemoteKey[]> {
     const { store, wallMs, isForRedis, misreadsStreams } = this.#options;
     const database = await store.database(number);
-    if (database === undefined) return yield keys.map((key) => ({ key, value: undefined }));
+    if (database === undefined) {
+      yield keys.map((key) => ({ key, value: undefined }));
+      return;
+    }
     for await (const group of (isForRedis ? valuesForRedisOf : copiedValuesOf)(database, keys, wallMs)) {
       if (misreadsStreams === true) group.forEach(checkStream);
       yield group;

@@ -119,6 +119,22 @@ describe('a job that is given up', () => {
     expect(scene.say('MGET', `{${a}}hits`, `{${b}}hits`)).to.deep.equal(['2', '2']);
   });
 
+  it('does not run if its client has turned replies on again, and has waited for another', () => {
+    const scene = new Scene();
+    const { ring, a, b } = scene;
+    const long = longScript(scene);
+    const port = new Port(ring.gateways[1], ring.cluster.settings.failureTimeoutMs, 16);
+    port
+      .connect()
+      .send([`INCR {${a}}hits`, `INCR {${b}}hits`])
+      .close();
+    ring.pass(10);
+    const wire = port.connect().send(['CLIENT REPLY OFF', ...pipeline(scene), 'CLIENT REPLY ON']);
+    ring.pass(2 * GIVEN_UP_MS);
+    wire.close();
+    expectNotRun(scene, long.end);
+  });
+
   it('runs if its client wants no replies', () => {
     const scene = new Scene();
     const { ring, a, b } = scene;

@@ -61,7 +61,7 @@ export class InputEnd {
   #idleMsAtProgress = 0;
   /** Whether the connection has had no command but its login, and there were departures whenever input has come. */
   #mayWait = true;
-  /** Whether the commands that wait for departures turn replies off. */
+  /** Whether the commands that wait for departures end with one that wants no reply. */
   #isMutedAhead = false;
 
   constructor(client: Client, socket: Socket, deps: InputEndDeps) {
@@ -98,7 +98,7 @@ export class InputEnd {
       command.resume();
     };
     const waits = !isServer && this.#deps.departures.holds(client, resume);
-    this.#isMutedAhead = waits && batch.some(mutes);
+    this.#isMutedAhead = waits && endsMuted(batch);
     if (waits) command.suspend();
     return waits;
   }
@@ -148,8 +148,16 @@ export class InputEnd {
   }
 }
 
-const mutes = ({ args: [name = EMPTY, subcommand = EMPTY, mode = EMPTY] }: Request): boolean =>
-  isKeyword(name, 'client') && isKeyword(subcommand, 'reply') && !isKeyword(mode, 'on');
+/** Whether `CLIENT REPLY` among these commands leaves the last one without a reply. */
+function endsMuted(batch: readonly Request[]): boolean {
+  const modes = batch.map(({ args: [name = EMPTY, subcommand = EMPTY, mode = EMPTY] }) =>
+    isKeyword(name, 'client') && isKeyword(subcommand, 'reply')
+      ? mode.toString('latin1').toLowerCase()
+      : undefined,
+  );
+  const lasting = modes.findLast((mode) => mode === 'on' || mode === 'off');
+  return lasting === 'off' || (modes.at(-1) !== 'on' && modes.slice(-2).includes('skip'));
+}
 
 /** Whether the reply, decoded or raw, says that the cluster has failed to run the command. */
 function isClusterFailure(reply: Reply, raw: Buffer | undefined): boolean {
