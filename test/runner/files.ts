@@ -28,6 +28,7 @@ export const isDeepSimulation = (file: string): boolean => /^test\/deep\/(simula
 /** These files need all processors to keep up. */
 export const demandingFiles: readonly string[] = [
   'cluster/defaults',
+  'commands/ring-as-one-redis',
   'failover/nemesis',
   'limits/busy-machine',
   'limits/greedy-clients',

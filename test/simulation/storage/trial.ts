@@ -141,7 +141,7 @@ class StoreTrial implements DiskConditions {
     invariant(this.#hasDropped || log.durableCount >= this.#survivor, 'a kill loses no commit that is done');
     invariant(positionIn(lmdb.records) <= positionIn(engine), 'the tables are not ahead of the log');
     this.#hasDropped = false;
-    this.#workload = new StoreWorkload({ world, engine, options, log, tables: this.#tables });
+    this.#workload = new StoreWorkload({ world, engine, options, log, tables: this.#tables, kernel });
     return engine;
   }
 

@@ -62,6 +62,7 @@ export interface WorkloadParts {
   readonly options: EngineOptions;
   readonly log: CommitHistory;
   readonly tables: CommitHistory;
+  readonly kernel: { readonly isAlive: boolean };
 }
 
 export class StoreWorkload {
@@ -89,6 +90,8 @@ export class StoreWorkload {
     const group = world.between(0, GROUPS - 1);
     const dice = world.between(1, 20);
     if (world.chance(20)) this.#parts.engine.release(false);
+    // The process may have crashed in one of that call's system calls.
+    if (!this.#parts.kernel.isAlive) return;
     if (dice <= 10) this.#append();
     else if (dice <= 12) this.#rewrite(group);
     else if (dice === 13) this.#clear(group);
