@@ -181,8 +181,8 @@ export const holds: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/serving/requests/write-admission.ts',
-        find: 'isSettling(request)',
-        replace: 'false',
+        find: 'if (isSettling(request))',
+        replace: 'if (false)',
       },
     ],
   },
