@@ -16,7 +16,7 @@ import { U48_MAX } from '../../../src/common/wire/fields.ts';
 import { pack } from '../../../src/common/wire/plain-msgpack.ts';
 import { fromServers, fromSlaves, toServers, toSlaves } from '../../support/control-messages.ts';
 
-const frameOf = (type: number, body: unknown): Buffer => Buffer.concat([Buffer.from([type, 5]), pack(body)]);
+const frameOf = (type: number, body: unknown): Buffer => Buffer.concat([Buffer.from([type, 6]), pack(body)]);
 const fromSlave = (body: unknown): unknown => decodeFromSlave(frameOf(32, body));
 const toSlave = (body: unknown): unknown => decodeToSlave(frameOf(33, body));
 
@@ -64,9 +64,9 @@ describe('the control codec', () => {
   it('keeps its layout', () => {
     const body = '82 a46b696e64 a56f74686572'.replaceAll(' ', '');
     expect(encodeControl({ kind: 'leaving' }).toString('hex')).to.equal(
-      '2005 81a46b696e64 a76c656176696e67'.replaceAll(' ', ''),
+      '2006 81a46b696e64 a76c656176696e67'.replaceAll(' ', ''),
     );
-    expect(encodeControl({ kind: 'buried' }).subarray(0, 2).toString('hex')).to.equal('2105');
+    expect(encodeControl({ kind: 'buried' }).subarray(0, 2).toString('hex')).to.equal('2106');
     expect(decodeFromSlave(Buffer.from(`2005${body}`, 'hex'))).to.equal(undefined);
   });
 
@@ -117,7 +117,7 @@ describe('the control codec', () => {
     for (const offence of offences) expect(isLater(32, offence), JSON.stringify(offence)).to.equal(false);
     expect(isLater(1, { kind: 'later' })).to.equal(false);
     expect(isOfLaterKind(Buffer.of(32, 2, 0x80))).to.equal(false);
-    expect(isOfLaterKind(Buffer.of(32, 5, 0xc1))).to.equal(false);
+    expect(isOfLaterKind(Buffer.of(32, 6, 0xc1))).to.equal(false);
   });
 
   it('cuts a reason that is too long, and only on sending', () => {

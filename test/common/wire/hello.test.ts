@@ -27,7 +27,7 @@ const hellos: fc.Arbitrary<Hello> = fc.record({
 describe('the hello between slaves', () => {
   it('keeps its layout', () => {
     expect(encodeHello(hello).toString('hex')).to.equal(
-      `01 505a5a50 0005 026331 027331 000102030405060708090a0b0c0d0e0f 026e31 01 ${'07'.repeat(96)}`.replaceAll(
+      `01 505a5a50 0006 026331 027331 000102030405060708090a0b0c0d0e0f 026e31 01 ${'07'.repeat(96)}`.replaceAll(
         ' ',
         '',
       ),

@@ -15,7 +15,7 @@ import { Interruption, unlessInterrupted } from '../../../redis/frontend/scripti
 import { refusalIn } from '../../../common/fault.ts';
 import { invariant } from '../../../common/invariant.ts';
 import { Failure, NO_LIST, OK, type Reply } from '../../../common/reply.ts';
-import type { Instant, Stamp } from '../../../common/time.ts';
+import type { Instant } from '../../../common/time.ts';
 import { evictionFor } from '../eviction/eviction.ts';
 import { countLookups, lookupsFor } from '../eviction/owners-uses.ts';
 import { weightOf } from '../../../redis/resp/writer.ts';
@@ -305,7 +305,6 @@ function evaluateNew(
   invariant(run.kind === 'write', 'reads are evaluated elsewhere');
   const dedupTable = dedupTableOf(replica);
   const pendingEntry = batch.pendingEntry(replica);
-  const { now } = pendingEntry.readView;
   const writeSet = batch.writeSetFor(pendingEntry, request);
   writeSet.lookups = lookupsOfWrite(state, replica, request);
   pendingEntry.readView.begin(maySpan(request, run), run.step === undefined);
@@ -325,7 +324,7 @@ function evaluateNew(
   const isLogged = batch.add(pendingEntry, writeSet, request.args) || own !== undefined;
   pendingEntry.isNeeded ||= isLogged;
   const reply = blocked === undefined ? found : block(pendingEntry, blocked, { ...request, run });
-  noteDone(dedupTable, request, { reply, now, isKept });
+  noteDone(pendingEntry, request, reply, isKept);
   const waiting = waitingOf(request, batch.seqOf(pendingEntry), reply, isLogged);
   follow(replica.traced, request, waiting, state.host);
   answerWithMessages(state, replica, waiting, writeSet.messages);
@@ -335,11 +334,9 @@ function evaluateNew(
 }
 
 /** If both gateway and client have numbered the write, a long reply is kept only in the client's dedup entry. */
-function noteDone(
-  dedupTable: ReturnType<typeof dedupTableOf>,
-  { once, own }: Request,
-  { reply, now, isKept }: { readonly reply: Reply; readonly now: Stamp; readonly isKept: boolean },
-): void {
+function noteDone(entry: PendingEntry, { once, own }: Request, reply: Reply, isKept: boolean): void {
+  const dedupTable = dedupTableOf(entry.replica);
+  const { now } = entry.readView;
   if (once !== undefined) dedupTable.note(once, reply, now, isKept && own === undefined);
   if (own !== undefined) dedupTable.note(own.once, reply, now, isKept);
 }
