@@ -13,7 +13,7 @@ import { causeIn, codeOf, isError, namingCause } from '../refusal.ts';
 import type { Forward } from '../state.ts';
 import { after } from './tickets.ts';
 import { publicCodeOf, usersCodeOf } from '../../common/text/error-codes.ts';
-import { isNull } from '../resp-head.ts';
+import { isNull } from '../../redis/resp/encoded-elements.ts';
 
 export type ForwardedReply = Pick<Forward, 'request' | 'client' | 'write' | 'raw' | 'reply'> &
   Partial<Pick<Forward, 'lane' | 'inWave'>>;

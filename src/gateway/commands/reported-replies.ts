@@ -14,7 +14,7 @@ import { isError } from '../refusal.ts';
 import { hasNotStarted } from '../../redis/search/steps.ts';
 import { decodeReply } from '../../redis/resp/scanner.ts';
 import { SIGN } from '../../redis/resp/sign.ts';
-import { isNull } from '../resp-head.ts';
+import { isNull } from '../../redis/resp/encoded-elements.ts';
 
 interface Host {
   /** Returns true if all reports that slaves have sent have arrived. Otherwise calls `then` once they have. */

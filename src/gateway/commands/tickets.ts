@@ -4,8 +4,8 @@ import { usersErrorIn } from '../../redis/resp/users-errors.ts';
 import type { Finish } from '../../redis/frontend/session/dispatcher.ts';
 import { Failure, OK, type Reply } from '../../common/reply.ts';
 import type { Ticket } from '../../redis/resp/reply-queue.ts';
-import { withEncodedElements } from '../../redis/resp/encoded-elements.ts';
-import { decodeReply } from '../../redis/resp/scanner.ts';
+import { ElementCursor, withEncodedElements } from '../../redis/resp/encoded-elements.ts';
+import { decodeReply, SIGN } from '../../redis/resp/scanner.ts';
 import type { Protocol } from '../../redis/resp/writer.ts';
 import { CROSS_SLOT, forNumbering, isError } from '../refusal.ts';
 
@@ -57,7 +57,7 @@ const ONE = '*1\r\n';
 export const onlyReply = (ticket: Ticket, isScript = false): Ticket => ({
   answer: (reply) => ticket.answer(reply),
   answerRaw: (raw) => {
-    if (raw[0] !== ARRAY) return ticket.answerRaw(raw);
+    if (raw[0] !== SIGN.array) return ticket.answerRaw(raw);
     const only = raw.subarray(ONE.length);
     return isScript && isError(only) ? ticket.answer(usersErrorIn(only)) : ticket.answerRaw(only);
   },
@@ -74,9 +74,6 @@ export const numbered = (ticket: Ticket): Ticket => ({
 });
 
 const NULL3 = Buffer.from('_\r\n');
-const BULK = 0x24;
-const ARRAY = 0x2a;
-const LF = 0x0a;
 
 /** Converts the nulls in a RESP2 list to their RESP3 form. */
 export const withNulls = (ticket: Ticket): Ticket => ({
@@ -84,21 +81,16 @@ export const withNulls = (ticket: Ticket): Ticket => ({
   answerRaw: (raw) => ticket.answerRaw(nullsInThree(raw)),
 });
 
-/** Replaces RESP2 nulls by RESP3 nulls. No recursion is needed, since RESP lays out nested elements sequentially. */
+/** Replaces RESP2 nulls by RESP3 nulls, at any depth. An invalid reply stays as it is. */
 function nullsInThree(raw: Buffer): Buffer {
   if (!raw.includes('-1\r\n')) return raw;
   const pieces: Buffer[] = [];
+  const cursor = new ElementCursor(raw);
   let from = 0;
-  for (let at = 0; at < raw.length;) {
-    const end = raw.indexOf(LF, at) + 1;
-    if (end <= at) return raw;
-    const isCounted = raw[at] === BULK || raw[at] === ARRAY;
-    const length = isCounted ? Number(raw.toString('latin1', at + 1, end - 2)) : 0;
-    if (length === -1) {
-      pieces.push(raw.subarray(from, at), NULL3);
-      from = end;
-    }
-    at = raw[at] === BULK && length >= 0 ? end + length + 2 : end;
+  while (cursor.next()) {
+    if (cursor.length !== -1) continue;
+    pieces.push(raw.subarray(from, cursor.from), NULL3);
+    from = cursor.end;
   }
-  return pieces.length === 0 ? raw : Buffer.concat([...pieces, raw.subarray(from)]);
+  return pieces.length === 0 || !cursor.isAtEnd ? raw : Buffer.concat([...pieces, raw.subarray(from)]);
 }

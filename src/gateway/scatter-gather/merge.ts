@@ -11,9 +11,9 @@
 import type { Reply } from '../../common/reply.ts';
 import { uncertainCauses } from '../../common/fault.ts';
 import { replyTooLarge } from '../../redis/keyspace/reply-size.ts';
-import { REPLY_BYTES_MAX } from '../../redis/resp/scanner.ts';
+import { countOf, ElementCursor } from '../../redis/resp/encoded-elements.ts';
+import { REPLY_BYTES_MAX, SIGN } from '../../redis/resp/scanner.ts';
 import { isError } from '../refusal.ts';
-import { bulksOf, countOf } from '../resp-head.ts';
 import { rewrapPage } from './scan.ts';
 import type { Form, Forward, Merge } from '../state.ts';
 
@@ -73,12 +73,13 @@ function conclude(merge: Merge): void {
 const replyOf = ({ form, sum, values }: Merge): Reply => (form.kind === 'values' ? values : sum);
 
 function takeValues(merge: Merge, places: readonly number[], raw: Buffer): boolean {
-  const values = bulksOf(raw, places.length);
-  if (values === undefined) return false;
+  const cursor = new ElementCursor(raw);
+  if (!cursor.nextIsArrayOf(places.length)) return false;
   // For MGET-like commands (the form `values`), `sum` counts the bytes of the replies.
   merge.sum += raw.length;
-  places.forEach((place, index) => {
-    merge.values[place] = values[index];
-  });
-  return true;
+  for (const place of places) {
+    if (!cursor.next() || cursor.sign !== SIGN.bulk) return false;
+    merge.values[place] = cursor.length < 0 ? undefined : cursor.content;
+  }
+  return cursor.isAtEnd;
 }

@@ -7,7 +7,8 @@
  * between two pages, so a cursor survives a failover. The order of keys within a partition is the slave's business. A
  * slave sends a page as [next, items]. The client gets [cursor, items], with the bytes of the items unchanged.
  */
-import { headOf } from '../resp-head.ts';
+import { ElementCursor } from '../../redis/resp/encoded-elements.ts';
+import { SIGN } from '../../redis/resp/sign.ts';
 
 export interface Cursor {
   readonly partition: number;
@@ -35,13 +36,12 @@ export function encodeCursor({ partition, after }: Cursor, partitions: number): 
 
 /** Replaces the slave's position in a page with the gateway's cursor. Undefined if the reply is not a page. */
 export function rewrapPage(raw: Buffer, partition: number, partitions: number): Buffer | undefined {
-  const array = headOf(raw, 0, '*');
-  if (array?.length !== 2) return undefined;
-  const next = headOf(raw, array.end, '$');
-  if (next === undefined || next.length < 0 || next.length > AFTER_MAX) return undefined;
-  const after = raw.toString('latin1', next.end, next.end + next.length);
+  const page = new ElementCursor(raw);
+  if (!page.nextIsArrayOf(2) || !page.next() || page.sign !== SIGN.bulk) return undefined;
+  if (page.length < 0 || page.length > AFTER_MAX) return undefined;
+  const after = page.content.toString('latin1');
   const going = after === '' ? { partition: partition + 1, after } : { partition, after };
   const cursor = encodeCursor(going, partitions);
-  const items = raw.subarray(next.end + next.length + 2);
+  const items = raw.subarray(page.end);
   return Buffer.concat([Buffer.from(`*2\r\n$${cursor.length}\r\n${cursor}\r\n`, 'latin1'), items]);
 }

@@ -15,10 +15,9 @@ import { keysOf } from '../../redis/commands/check.ts';
 import { isMigrateStep, migrateStepFor } from '../../redis/commands/migrate/steps.ts';
 import type { Part } from '../../redis/commands/part.ts';
 import { readOptionsOf } from '../../redis/datatypes/stream/read-options.ts';
-import { SIGN } from '../../redis/resp/sign.ts';
+import { countOf, ElementCursor, isNull } from '../../redis/resp/encoded-elements.ts';
 import { encodeReply } from '../../redis/resp/writer.ts';
-import { isError } from '../refusal.ts';
-import { countOf, isNull } from '../resp-head.ts';
+import { isError, unknown } from '../refusal.ts';
 
 export interface Piece {
   readonly command: Part;
@@ -145,34 +144,29 @@ function joinCounts({ pieces }: Split): Buffer {
   );
 }
 
-const LF = 0x0a;
-
-const lineEndAfter = (raw: Buffer, at: number): number => raw.indexOf(LF, at) + 1;
-
 /** Each piece's reply is a list of bulk strings, nulls, integers and errors. */
 function joinValues({ pieces, places }: Split): Buffer {
   const values = new Array<Buffer>(totalLength(places));
-  pieces.forEach(({ reply }, index) => {
-    let at = lineEndAfter(reply, 0);
-    for (const place of places[index] ?? []) {
-      noteProgress();
-      const from = at;
-      at = lineEndAfter(reply, from);
-      const length = reply[from] === SIGN.bulk ? Number(reply.toString('latin1', from + 1, at - 2)) : -1;
-      if (length >= 0) at += length + 2;
-      values[place] = reply.subarray(from, at);
+  for (const [index, { reply }] of pieces.entries()) {
+    const own = places[index] ?? [];
+    const cursor = new ElementCursor(reply);
+    if (!cursor.nextIsArrayOf(own.length)) return unknown('invalid-reply');
+    for (const place of own) {
+      if (!cursor.next()) return unknown('invalid-reply');
+      values[place] = reply.subarray(cursor.from, cursor.end);
     }
-  });
+  }
   return encodedList(values);
 }
 
 /** Each piece's reply is null, or a list or map of one element. */
 function joinElements({ pieces }: Split): Buffer {
-  const found = pieces.map(({ reply }) => reply).filter((reply) => !isNull(reply));
+  const found = pieces.filter(({ reply }) => !isNull(reply)).map(({ reply }) => new ElementCursor(reply));
   const [first] = found;
   if (first === undefined) return pieces[0]?.reply ?? EMPTY;
+  if (!found.every((cursor) => cursor.next() && cursor.length === 1)) return unknown('invalid-reply');
   return encodedList(
-    found.map((reply) => reply.subarray(lineEndAfter(reply, 0))),
-    first.toString('latin1', 0, 1),
+    found.map(({ raw, body }) => raw.subarray(body)),
+    String.fromCharCode(first.sign),
   );
 }

@@ -14,7 +14,7 @@
  *   3. No reply is nested more deeply than DEPTH_MAX or longer than REPLY_BYTES_MAX.
  */
 import { ByteWindow, expectedWith } from './byte-window.ts';
-import { DEPTH_MAX, isLine, lengthAt, LINE_BYTES_MAX, SIGN } from './sign.ts';
+import { DEPTH_MAX, type Form, FORMS, isLine, lengthAt, LINE_BYTES_MAX } from './sign.ts';
 
 export { decodeReply } from './decoder.ts';
 export { SIGN } from './sign.ts';
@@ -30,34 +30,6 @@ const LF = 0x0a;
 export type Scanned =
   /** `raw` is the whole reply as it arrived. It is a slice, not a copy. */
   { readonly kind: 'reply'; readonly raw: Buffer } | { readonly kind: 'broken'; readonly why: string };
-
-/** How to find the end of an element. */
-type Form = 'line' | 'bulk' | 'aggregate' | 'pairs' | 'attribute';
-
-const formOf: Readonly<Record<keyof typeof SIGN, Form>> = {
-  simple: 'line',
-  error: 'line',
-  integer: 'line',
-  null: 'line',
-  boolean: 'line',
-  double: 'line',
-  bigNumber: 'line',
-  bulk: 'bulk',
-  bulkError: 'bulk',
-  verbatim: 'bulk',
-  array: 'aggregate',
-  set: 'aggregate',
-  push: 'aggregate',
-  map: 'pairs',
-  attribute: 'attribute',
-};
-
-/** The form for each possible first byte. */
-const FORMS: readonly (Form | undefined)[] = Array.from({ length: 256 }, (_, byte) => {
-  const names = Object.keys(formOf) as (keyof typeof SIGN)[]; // `Object.keys` loses the keys' type.
-  const name = names.find((candidate) => SIGN[candidate] === byte);
-  return name === undefined ? undefined : formOf[name];
-});
 
 export class ReplyScanner {
   readonly #window = new ByteWindow();

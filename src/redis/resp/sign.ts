@@ -1,8 +1,8 @@
 /**
  * The first bytes of the types in RESP, and what their first lines may contain.
  *
- * The scanner finds the end of replies, and the decoder reads them. Both use this file, so that they agree on which
- * bytes are invalid.
+ * The scanner finds the end of replies, the decoder reads them, and `ElementCursor` walks them. All use this file, so
+ * that they agree on which bytes are invalid.
  */
 const sign = (text: string): number => text.charCodeAt(0);
 
@@ -24,6 +24,34 @@ export const SIGN = {
   set: sign('~'),
   push: sign('>'),
 } as const;
+
+/** How to find the end of an element. */
+export type Form = 'line' | 'bulk' | 'aggregate' | 'pairs' | 'attribute';
+
+const formOf: Readonly<Record<keyof typeof SIGN, Form>> = {
+  simple: 'line',
+  error: 'line',
+  integer: 'line',
+  null: 'line',
+  boolean: 'line',
+  double: 'line',
+  bigNumber: 'line',
+  bulk: 'bulk',
+  bulkError: 'bulk',
+  verbatim: 'bulk',
+  array: 'aggregate',
+  set: 'aggregate',
+  push: 'aggregate',
+  map: 'pairs',
+  attribute: 'attribute',
+};
+
+/** The form for each possible first byte. */
+export const FORMS: readonly (Form | undefined)[] = Array.from({ length: 256 }, (_, byte) => {
+  const names = Object.keys(formOf) as (keyof typeof SIGN)[]; // `Object.keys` loses the keys' type.
+  const name = names.find((candidate) => SIGN[candidate] === byte);
+  return name === undefined ? undefined : formOf[name];
+});
 
 /** The maximum nesting of a reply. `JSON.RESP` can nest 128 levels deep, and may be inside a transaction's reply. */
 export const DEPTH_MAX = 160;
