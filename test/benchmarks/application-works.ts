@@ -81,7 +81,7 @@ session.seen = tonumber(ARGV[2])
 redis.call('SET', KEYS[1], cjson.encode(session))
 return session.visits`;
 
-const LIMIT_RATE = `redis.call('SET', KEYS[1], 0, 'EX', ARGV[2], 'NX')
+export const LIMIT_RATE = `redis.call('SET', KEYS[1], 0, 'EX', ARGV[2], 'NX')
 local count = redis.call('INCRBY', KEYS[1], ARGV[1])
 local left = redis.call('PTTL', KEYS[1])
 if left == -1 then redis.call('EXPIRE', KEYS[1], ARGV[2]) end

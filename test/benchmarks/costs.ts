@@ -1,7 +1,7 @@
 /**
  * What a command costs, in counts: the works of `everyday.ts`, and rest. Counts show a change that the noise of times would hide.
  *
- *   npm run bench -- costs [--shape server|ring] [--beside 84a97c79] [--rounds 3] [--only 'GET|Bull']
+ *   npm run bench -- costs [--shape single|server|ring] [--beside 84a97c79] [--core] [--rounds 3] [--only 'GET|Bull']
  *
  * Figures are medians, for all servers together, and for one command, job or second of rest. A round before them warms up.
  * `allocated` is of the main threads, `logged` and `flushes` are of the WAL, and `sent` is between the servers. System calls are
@@ -14,7 +14,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 
 import { type Counts, newCounter, spentBetween } from '../support/costs/counts.ts';
-import { REDIS_BENCHMARK } from './everyday-clients.ts';
+import { CORE_WORKS } from './core-works.ts';
+import { REDIS_BENCHMARK, ROUND_TRIPS } from './everyday-clients.ts';
 import { buildOf, startShape } from './everyday-contenders.ts';
 import { type Driven, fillFor, type Work, worksMatching } from './everyday-works.ts';
 import { machineFacts, progress, publish, spreadOf, table } from './report.ts';
@@ -24,6 +25,7 @@ const { values } = parseArgs({
   options: {
     shape: { type: 'string', multiple: true, default: ['server', 'ring'] },
     beside: { type: 'string', multiple: true, default: [] },
+    core: { type: 'boolean', default: false },
     rounds: { type: 'string', default: '3' },
     only: { type: 'string', default: '' },
   },
@@ -47,8 +49,11 @@ const REST: Work = {
   run: (_, seconds) => pause(1_000 * seconds),
 };
 
+const chosen = worksMatching(values.only, values.core ? CORE_WORKS : undefined);
+const client = values.core ? ROUND_TRIPS : REDIS_BENCHMARK;
+
 /** Rest comes first, since checkpoints go on for seconds after the last write. */
-const works = [...(new RegExp(values.only).test(REST.name) ? [REST] : []), ...worksMatching(values.only)];
+const works = [...(new RegExp(values.only).test(REST.name) ? [REST] : []), ...chosen];
 
 const PERF = ['stat', '--field-separator', ',', '--event', 'raw_syscalls:sys_enter'];
 const hasPerf = spawnSync('perf', [...PERF, 'true']).status === 0;
@@ -106,7 +111,7 @@ for (const shape of values.shape)
   for (const [name, dist] of builds) {
     progress(`${shape}, ${name}`);
     const at = await counter.probing(() => startShape(shape, dist));
-    data[`${shape}, ${name}`] = await measure({ ...at, client: REDIS_BENCHMARK }).finally(() => at.stop());
+    data[`${shape}, ${name}`] = await measure({ ...at, client }).finally(() => at.stop());
   }
 const sections = Object.entries(data).map(([title, all]) => `## ${title}\n\n${tableOf(all)}`);
 publish({ name: 'costs', title: 'What a command costs', facts, text: sections.join('\n\n'), data });

@@ -12,8 +12,9 @@ export const withNumber = (text: string, number: number): string =>
   text.replaceAll(ANY, `${number}`.padStart(ANY.length, '0'));
 
 export interface Load {
+  /** For `ROUND_TRIPS`, an argument `;` begins a further command. */
   readonly args: readonly string[];
-  /** How each reply begins. */
+  /** How each reply begins. Several commands have a beginning each, with `;` between. */
   readonly reply: string;
   readonly connections: number;
   readonly pipeline: number;

@@ -1,6 +1,7 @@
 /** The servers that `everyday.ts`, `applications.ts` and other benchmarks compare. All flush every write to the disk. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { randomBytes } from 'node:crypto';
+import { existsSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
@@ -31,6 +32,8 @@ export const processorMsAt = ({ pids }: Contender): number =>
 export interface Layout {
   /** Of the shape `server`. */
   readonly replicas?: number;
+  /** The links between `piazza-server`s are encrypted. A ring always has a secret. */
+  readonly hasSecret?: boolean;
   /** Of the shape `ring`. If it is left out, each build has its own default. */
   readonly partitions?: string | undefined;
 }
@@ -38,11 +41,24 @@ export interface Layout {
 export const partitionsOption = (partitions: string | undefined): readonly string[] =>
   partitions === undefined ? [] : ['--partitions', partitions];
 
-export const startShape = (
+export function startShape(
   shape: string,
   dist: string,
-  { replicas = 3, partitions }: Layout = {},
-): Promise<Contender> => (shape === 'ring' ? startGateway(dist, partitions) : startMaster(dist, replicas));
+  { replicas = 3, hasSecret = false, partitions }: Layout = {},
+): Promise<Contender> {
+  if (shape === 'ring') return startGateway(dist, partitions);
+  const secret = hasSecret ? ['--secret-file', newSecretFile()] : [];
+  if (shape === 'single') return startMaster(dist, 1, secret);
+  return startMaster(dist, 3, ['--replicas', `${replicas}`, ...secret]);
+}
+
+function newSecretFile(): string {
+  const dir = mkdtempSync(join(tmpdir(), 'piazza-secret-'));
+  process.once('exit', () => rmSync(dir, { recursive: true }));
+  const file = join(dir, 'secret');
+  writeFileSync(file, randomBytes(32).toString('hex'), { mode: 0o600 });
+  return file;
+}
 
 /** Builds a commit of this repository with the present packages. Returns the place of its programs, which may also be given. */
 export function buildOf(commit: string): string {
@@ -76,10 +92,10 @@ async function startGateway(dist: string, partitions: string | undefined): Promi
   return { host: HOST, port, partitions: status.partitions, pids: [program.pid, ...slaves], stop };
 }
 
-/** The master of three machines. */
-async function startMaster(dist: string, replicas: number): Promise<Contender> {
+/** The master of so many machines. */
+async function startMaster(dist: string, count: number, options: readonly string[]): Promise<Contender> {
   process.env['TEST_DIST'] = dist;
-  const servers = await startPiazzaServers(3, ['--replicas', `${replicas}`]);
+  const servers = await startPiazzaServers(count, options);
   delete process.env['TEST_DIST'];
   const sentinel = ['-h', servers[0].host, '-p', `${servers[0].sentinelPort}`];
   const named = await toolOutput('redis-cli', [

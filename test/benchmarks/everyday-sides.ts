@@ -12,10 +12,12 @@ export interface Side extends Driven {
 }
 
 interface Field extends Layout {
-  /** `server` or `ring`. */
+  /** `single`, `server` or `ring`. */
   readonly shape: string;
   /** Each is a peer, a commit, or a folder of built programs. */
   readonly beside: readonly string[];
+  /** Some works are more than `redis-benchmark` can send. */
+  readonly needsRoundTrips?: boolean;
 }
 
 const PEERS = new Map<string, () => Promise<Contender>>([
@@ -29,9 +31,10 @@ export const usualPeersOf = (shape: string): readonly string[] =>
   shape === 'ring' ? ['valkey-cluster', 'valkey-cluster-wait', 'etcd'] : ['valkey'];
 
 /** Clients share the processors with the servers. So if a cluster needs `round-trips.c`, all that speak RESP get it. */
-function clientOf(name: string, { beside }: Field): Client {
+function clientOf(name: string, { beside, needsRoundTrips = false }: Field): Client {
   if (name === 'etcd') return ETCD_CLIENT;
-  return beside.some((other) => other.startsWith('valkey-cluster')) ? ROUND_TRIPS : REDIS_BENCHMARK;
+  const hasCluster = beside.some((other) => other.startsWith('valkey-cluster'));
+  return needsRoundTrips || hasCluster ? ROUND_TRIPS : REDIS_BENCHMARK;
 }
 
 async function startSide(name: string, field: Field): Promise<Side> {

@@ -18,7 +18,7 @@ export interface Work {
   /** So many commands or jobs take about a second. */
   readonly count: number;
   readonly isRead?: boolean;
-  /** Queues are not part of the mean. */
+  /** Such a work is not part of the mean. */
   readonly isReference?: boolean;
   /** The data that must be there before the first run. */
   readonly filling?: Filling;
@@ -34,10 +34,10 @@ const VALUE = 'x'.repeat(64);
 const argsOf = (text: string): readonly string[] =>
   text.replaceAll('#', ANY).replaceAll('VALUE', VALUE).split(' ');
 
-type Details = Partial<Load> & Pick<Work, 'filling' | 'takesFrom'>;
+type Details = Partial<Load> & Pick<Work, 'filling' | 'takesFrom' | 'isReference'>;
 
 /** `exchange` is the command, an arrow, and the beginning of its reply. `#` stands for a random number. */
-function command(name: string, count: number, exchange: string, details: Details = {}): Work {
+export function command(name: string, count: number, exchange: string, details: Details = {}): Work {
   const [text, reply] = exchange.split(' → ');
   const load = { args: argsOf(text), reply, connections: 50, pipeline: 1, keys: KEYS, ...details };
   return {
@@ -84,7 +84,7 @@ function bullmq(name: string, count: number, concurrency: number): Work {
   };
 }
 
-const STRINGS = { filling: { text: 'SET key:# VALUE', count: KEYS } };
+export const STRINGS = { filling: { text: 'SET key:# VALUE', count: KEYS } };
 const LIST = { filling: { text: 'LPUSH list VALUE', count: 1_000 } };
 const HASH = { filling: { text: 'HSET hash element:# VALUE', count: KEYS } };
 const RANKING = { filling: { text: 'ZADD ranking # element:#', count: KEYS } };
@@ -92,7 +92,7 @@ const RANKING = { filling: { text: 'ZADD ranking # element:#', count: KEYS } };
 const [READ, ALONE, BY_16] = [{ isRead: true }, { connections: 1 }, { pipeline: 16 }];
 
 /** Reads come first, and a work that takes elements follows the one that brings them. */
-const works: readonly Work[] = [
+const EVERYDAY_WORKS: readonly Work[] = [
   command('GET', 40_000, 'GET key:# → $64', { ...READ, ...STRINGS }),
   command('GET, 16 at a time', 200_000, 'GET key:# → $64', { ...READ, ...STRINGS, ...BY_16 }),
   command('GET, one client', 8_000, 'GET key:# → $64', { ...READ, ...STRINGS, ...ALONE }),
@@ -119,7 +119,7 @@ const works: readonly Work[] = [
 ];
 
 /** The works whose names match, and those that bring their elements. */
-export function worksMatching(pattern: string): readonly Work[] {
+export function worksMatching(pattern: string, works = EVERYDAY_WORKS): readonly Work[] {
   const chosen = works.filter(({ name }) => new RegExp(pattern).test(name));
   return works.filter((work) => chosen.some((one) => one === work || one.takesFrom === work.name));
 }

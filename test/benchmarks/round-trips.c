@@ -7,6 +7,9 @@
  * The ports own equal runs of slots, in their order. A client has a connection to each. It divides a pipeline among them, ends
  * each part with WAIT if replicas are awaited, and goes on when it has all replies. Each `__rand_int__` becomes a number below KEYS.
  *
+ * An argument `;` begins a further command, as for a transaction. The commands then count as one, and go to the master of the
+ * first key. REPLY has a beginning for each of them, with `;` between.
+ *
  * Prints the commands a second, the p99.9 of the round trips in milliseconds, and its own processor time for a command in
  * microseconds. A reply that does not begin with REPLY ends it with status 1.
  */
@@ -24,12 +27,13 @@
 #define SLOTS 16384
 #define MASTERS_MAX 8
 #define NUMBERS_MAX 32
+#define STEPS_MAX 16
 /* Limits a part of a pipeline, and also its replies. */
 #define BYTES_MAX 65536
 
 struct connection {
   struct client *client;
-  int file, open_commands, is_waiting, received;
+  int file, open_commands, step, is_waiting, received;
   char input[BYTES_MAX];
 };
 
@@ -41,16 +45,28 @@ struct client {
 
 static int masters, pipeline, keys, awaited_replicas;
 static char command[BYTES_MAX], wait_command[64], wait_reply[16];
-static int command_length, key_length, number_count;
-static char *key, *numbers[NUMBERS_MAX], *reply;
+static int command_length, key_length, number_count, steps;
+static char *key, *numbers[NUMBERS_MAX], *replies[STEPS_MAX];
 static unsigned short crc_table[256];
 
-static void prepare_commands(int count, char **args) {
-  char *end = command + sprintf(command, "*%d\r\n", count);
+static char *append_command(char *end, int count, char **args) {
+  end += sprintf(end, "*%d\r\n", count);
   for (int at = 0; at < count; at += 1) {
     end += sprintf(end, "$%zu\r\n", strlen(args[at]));
-    if (at == 1) key = end, key_length = strlen(args[at]);
+    if (at == 1 && key == NULL) key = end, key_length = strlen(args[at]);
     end += sprintf(end, "%s\r\n", args[at]);
+  }
+  return end;
+}
+
+static void prepare_commands(int count, char **args, char *beginnings) {
+  char *end = command;
+  for (int first = 0, at = 0; at <= count; at += 1) {
+    if (at < count && strcmp(args[at], ";") != 0) continue;
+    if (steps == STEPS_MAX || beginnings == NULL) errx(2, "there are too many commands, or too few replies");
+    replies[steps++] = strsep(&beginnings, ";");
+    end = append_command(end, at - first, args + first);
+    first = at + 1;
   }
   command_length = end - command;
   for (char *at = command; (at = strstr(at, ANY)) != NULL; at += DIGITS) {
@@ -116,10 +132,10 @@ static char *end_of_reply(char *from, char *end) {
 }
 
 static void check_reply(struct connection *from, char *bytes, int length) {
-  char *expected = from->open_commands > 0 ? reply : from->is_waiting ? wait_reply : NULL;
+  char *expected = from->open_commands > 0 ? replies[from->step] : from->is_waiting ? wait_reply : NULL;
   if (expected == NULL || strncmp(bytes, expected, strlen(expected)) != 0) errx(1, "unexpected reply %.*s", length, bytes);
-  if (from->open_commands > 0) from->open_commands -= 1;
-  else from->is_waiting = 0;
+  if (from->open_commands == 0) from->is_waiting = 0;
+  else if ((from->step = (from->step + 1) % steps) == 0) from->open_commands -= 1;
 }
 
 /* Returns whether the client now has all its replies. */
@@ -150,10 +166,10 @@ int main(int count, char **words) {
   if (count < 11) errx(2, "round-trips HOST PORTS CLIENTS PIPELINE KEYS COUNT AWAITED_REPLICAS REPLY COMMAND KEY [ARG...]");
   int ports[MASTERS_MAX], width = atoi(words[3]), epoll = epoll_create1(0);
   for (char *port; masters < MASTERS_MAX && (port = strsep(&words[2], ",")) != NULL;) ports[masters++] = atoi(port);
-  pipeline = atoi(words[4]), keys = atoi(words[5]), awaited_replicas = atoi(words[7]), reply = words[8];
+  pipeline = atoi(words[4]), keys = atoi(words[5]), awaited_replicas = atoi(words[7]);
   long total = ceil(atof(words[6]) / pipeline), sent = 0, answered = 0;
   double *latencies = calloc(total, sizeof *latencies);
-  prepare_commands(count - 9, words + 9);
+  prepare_commands(count - 9, words + 9, words[8]);
   prepare_crc();
   srand48(getpid());
 
