@@ -2,7 +2,7 @@
  * Routing: finds the partitions that a command concerns.
  *
  *    GET k            ► one partition; the bytes are forwarded unchanged
- *    MGET a b c       ► one part for each partition, newly encoded; `merge.ts` combines the replies
+ *    MGET a b c       ► a subcommand for each partition (`split-commands.ts`)
  *    MSET a 1 b 2     ► CROSSSLOT if a and b are in different partitions, for which `waves/` makes a job
  *
  * Finding each partition's owner is left to the gateway's state machine.
@@ -33,7 +33,7 @@ import { areTogether, partitionOf, partitionOfKey, type Sharding, slotOfKey } fr
 import type { Request } from '../redis/resp/request.ts';
 import { encodeCommand } from '../redis/resp/writer.ts';
 import { decodeCursor } from './scatter-gather/scan.ts';
-import { type RoutedPart, slotsOfArgs, split } from './scatter-gather/split.ts';
+import { splitOf, type Subcommand } from './split-commands.ts';
 import type { Form } from './state.ts';
 
 /** A client's command, ready for the state machine. `request` is its number at the dispatcher. */
@@ -63,7 +63,7 @@ export type Routed =
       readonly write: false;
       readonly isForOwner?: boolean;
       readonly form: Form;
-      readonly parts: readonly RoutedPart[];
+      readonly parts: readonly Subcommand[];
     }
   /** Jobs of these clients, for the conductor. */
   | {
@@ -167,9 +167,13 @@ function routeBySlots(
   if (slots.every((other) => areTogether(other, slot, partitions)))
     return single(request, spec, command, partitionOf(slot, partitions));
   if (spec.splits === undefined || spec.kind === 'write' || isWhole === true) return crossSlot;
-  const parts = split(command.args, slots, partitions);
-  const form: Form = spec.splits === 'mget' ? { kind: 'values', count: slots.length } : { kind: 'sum' };
-  return { kind: 'split', request, write: false, form, parts };
+  const split = splitOf(
+    spec.name,
+    command.args,
+    slots.map((one) => partitionOf(one, partitions)),
+  );
+  if (split === undefined) return crossSlot;
+  return { kind: 'split', request, write: false, form: { kind: split.join }, parts: split.subcommands };
 }
 
 const slotsOfCommand = (
@@ -180,10 +184,18 @@ const slotsOfCommand = (
 ): readonly Slot[] =>
   spec.splits === undefined
     ? (command.keys ?? keysIn(database, keysOf(spec, command.args))).map((name) => slotOfKey(name, sharding))
-    : slotsOfArgs(command.args, sharding, database, lastKeyOf(spec));
+    : slotsOfArgs(spec, command.args, sharding, database);
 
-/** The position of a splittable command's last key, counted from the end. */
-const lastKeyOf = ({ keys }: CommandSpec): number | undefined => keys[0]?.last;
+/** The slots of a splittable command's keys, of which there may be millions. No name is kept. */
+const slotsOfArgs = (
+  { keys }: CommandSpec,
+  args: readonly Buffer[],
+  sharding: Sharding,
+  database: number,
+): readonly Slot[] =>
+  args
+    .slice(1, args.length + (keys[0]?.last ?? -1) + 1)
+    .map((arg) => slotOfKey(key(arg), sharding, database));
 
 const single = (
   request: number,

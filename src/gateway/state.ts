@@ -20,6 +20,7 @@ import type { Reply } from '../common/reply.ts';
 import { type Instant, LONG_AGO } from '../common/time.ts';
 import type { View } from '../common/view.ts';
 import type { NamedText } from '../redis/frontend/scripting/script-cache.ts';
+import type { Join, Subreply } from './split-commands.ts';
 
 export interface Config {
   readonly partitions: number;
@@ -153,8 +154,7 @@ export interface Forward {
 
 /** How the replies of the parts are combined. */
 export type Form =
-  | { readonly kind: 'values'; readonly count: number }
-  | { readonly kind: 'sum' }
+  | { readonly kind: Join }
   | { readonly kind: 'page'; readonly partition: number; readonly partitions: number };
 
 /** Whether the command is part of a scan of all partitions. Such a scan must not miss any key. */
@@ -169,9 +169,9 @@ export interface Merge {
   pending: number;
   /** For the form `values` (MGET): the positions of each part's values in the combined reply. */
   readonly places: Map<Forward, readonly number[]>;
-  readonly values: (Buffer | undefined)[];
-  sum: number;
-  page: Buffer | undefined;
+  readonly replies: Subreply[];
+  /** The size of the replies so far. */
+  bytes: number;
   /** The error of the first part that failed. */
   failed: Buffer | undefined;
 }

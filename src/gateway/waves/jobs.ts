@@ -1,9 +1,10 @@
 /** Turns a wave into a job, and the job's result into its commands' replies (protocol, Y1, Y2 and Y4). */
-import type { Partition } from '../../common/ids.ts';
+import { keysIn, type Partition } from '../../common/ids.ts';
 import { decodeSpans, encodeSpans, rounded, type Span } from '../../common/message/trace.ts';
-import { partitionOf, type Sharding } from '../../common/slot.ts';
-import { addAll, addTo, flat } from '../../common/util/add-to.ts';
+import { partitionOf, partitionOfKey, type Sharding } from '../../common/slot.ts';
+import { addAll, addTo } from '../../common/util/add-to.ts';
 import { EMPTY } from '../../common/util/empty.ts';
+import { keysOf } from '../../redis/commands/check.ts';
 import type { Part } from '../../redis/commands/part.ts';
 import { isPublish } from '../../redis/frontend/pubsub/transactions.ts';
 import { isScript } from '../../redis/frontend/scripting/script-args.ts';
@@ -12,7 +13,7 @@ import { encodeUsersError, usersErrorIn } from '../../redis/resp/users-errors.ts
 import { encodeCommand, encodeReply } from '../../redis/resp/writer.ts';
 import type { Job, JobResult, Piece, PlacedWatches, Unit } from '../../redis/rounds/batches.ts';
 import { isError, unknown } from '../refusal.ts';
-import { type Cut, cutOf, encodedList, piecesIn, replyOfCut } from './pieces.ts';
+import { encodedList, joinedReply, type SplitCommand, splitOf } from '../split-commands.ts';
 import { isOfSearch, mayStray, type Work } from './work.ts';
 
 export interface Drafted {
@@ -25,37 +26,56 @@ export interface Drafted {
 
 type Done = JobResult & { readonly kind: 'done' };
 
-const NO_CUTS: readonly Cut[] = [];
+/** A command of a job. It is one piece, or one for each of its subcommands, which then need no copies of keys. */
+interface PlacedCommand {
+  readonly command: Part;
+  /** Undefined unless the command names keys, and all are in one partition. */
+  readonly partition: Partition | undefined;
+  readonly split: SplitCommand | undefined;
+}
 
-const whole = (command: Part): Cut => ({ command, keys: [], partition: undefined, reply: EMPTY });
+const NO_COMMANDS: readonly PlacedCommand[] = [];
 
-/** Whether the piece can run at the owner of one partition, or is a message. */
-const isPlain = ({ command: { spec }, partition }: ReturnType<typeof piecesIn>[number]): boolean =>
-  partition === undefined ? isPublish(spec) : !mayStray(spec) && !isOfSearch(spec);
+const whole = (command: Part): PlacedCommand => ({ command, partition: undefined, split: undefined });
+
+function placedOf(command: Part, sharding: Sharding, isInExec: boolean): PlacedCommand {
+  const { spec, args, database = 0 } = command;
+  const partitions = keysIn(database, keysOf(spec, args)).map((key) => partitionOfKey(key, sharding));
+  const [first] = partitions;
+  if (partitions.every((other) => other === first)) return { command, partition: first, split: undefined };
+  // A subcommand of XREADGROUP can fail, and the others could then be undone only with the whole transaction.
+  if (isInExec && spec.name === 'xreadgroup') return whole(command);
+  return { command, partition: undefined, split: splitOf(spec.name, args, partitions) };
+}
+
+/** Whether each piece of the command can run at the owner of one partition, or is a message. */
+const isPartitioned = ({ command: { spec }, partition, split }: PlacedCommand): boolean =>
+  partition === undefined && split === undefined ? isPublish(spec) : !mayStray(spec) && !isOfSearch(spec);
 
 const isTraced = ({ form }: Work): boolean => form === 'traced';
 
 const isUnit = ({ form }: Work, pieces: number): boolean => form === 'exec' || pieces > 1;
 
-const arePlain = (works: readonly Work[], cuts: readonly (readonly Cut[])[]): boolean =>
-  works.every(({ watches }) => watches.length === 0) &&
-  cuts.every((some) => some.every((cut) => piecesIn(cut).every(isPlain)));
+/** The commands of each work with their partitions. Undefined if the job must run at the conductor. */
+function partitionedOf(works: readonly Work[], sharding: Sharding): (readonly PlacedCommand[])[] | undefined {
+  if (works.some(({ watches }) => watches.length > 0)) return undefined;
+  const placed = works.map(({ form, commands }) =>
+    form === 'plain' ? NO_COMMANDS : commands.map((command) => placedOf(command, sharding, form === 'exec')),
+  );
+  return placed.every((some) => some.every(isPartitioned)) ? placed : undefined;
+}
 
 export function draftOf(works: readonly Work[], sharding: Sharding, hasStrayed: boolean): Drafted {
-  const plainCuts = works.map(({ form, commands }) =>
-    form === 'plain' ? NO_CUTS : commands.map((command) => cutOf(command, sharding, form === 'exec')),
-  );
-  const isTangled = hasStrayed || !arePlain(works, plainCuts);
-  const cuts = isTangled
-    ? works.map(({ form, commands }) => (form === 'plain' ? NO_CUTS : commands.map(whole)))
-    : plainCuts;
+  const partitioned = hasStrayed ? undefined : partitionedOf(works, sharding);
+  const placed =
+    partitioned ?? works.map(({ form, commands }) => (form === 'plain' ? NO_COMMANDS : commands.map(whole)));
   const pieces: Piece[] = [];
   const units: Unit[] = [];
   const scripts: NamedText[] = [];
   for (const [place, work] of works.entries()) {
     const from = pieces.length;
     if (work.form === 'plain') pieces.push(work);
-    else addAll(pieces, piecesOfCuts(work, cuts[place] ?? NO_CUTS));
+    else for (const command of placed[place] ?? NO_COMMANDS) addPieces(pieces, work, command);
     if (isUnit(work, pieces.length - from))
       units.push({
         from,
@@ -66,7 +86,7 @@ export function draftOf(works: readonly Work[], sharding: Sharding, hasStrayed: 
     if (work.scripts.length > 0) addAll(scripts, work.scripts);
   }
   const [first] = works;
-  const form = first?.form === 'cut' ? 'cut' : isTangled ? 'tangled' : 'plain';
+  const form = first?.form === 'cut' ? 'cut' : partitioned === undefined ? 'tangled' : 'plain';
   return {
     job: {
       form,
@@ -78,19 +98,27 @@ export function draftOf(works: readonly Work[], sharding: Sharding, hasStrayed: 
     },
     scripts,
     bytes: pieces.reduce((sum, { raw }) => sum + raw.length, 0),
-    repliesIn: (result, tookMs) => repliesTo(works, cuts, result, tookMs),
+    repliesIn: (result, tookMs) => repliesTo(works, placed, result, tookMs),
   };
 }
 
-const piecesOfCuts = ({ isResp3, isNoTouch, mark }: Work, cuts: readonly Cut[]): readonly Piece[] =>
-  flat(cuts.map(piecesIn)).map(({ partition, command: { args, database = 0 } }) => ({
-    partition,
-    database,
-    isResp3,
-    isNoTouch,
-    mark,
-    raw: encodeCommand(args),
-  }));
+function addPieces(pieces: Piece[], { isResp3, isNoTouch, mark }: Work, placed: PlacedCommand): void {
+  const { args, database = 0 } = placed.command;
+  if (placed.split === undefined)
+    pieces.push({
+      partition: placed.partition,
+      database,
+      isResp3,
+      isNoTouch,
+      mark,
+      raw: encodeCommand(args),
+    });
+  else
+    for (const { partition, bytes } of placed.split.subcommands)
+      pieces.push({ partition, database, isResp3, isNoTouch, mark, raw: bytes });
+}
+
+const countPieces = (sum: number, { split }: PlacedCommand): number => sum + (split?.subcommands.length ?? 1);
 
 function watchesOf({ watches }: Work, { partitions }: Sharding): readonly PlacedWatches[] {
   if (watches.length === 0) return [];
@@ -103,22 +131,41 @@ const unreadable = unknown('invalid-reply');
 
 function repliesTo(
   works: readonly Work[],
-  cuts: readonly (readonly Cut[])[],
+  placed: readonly (readonly PlacedCommand[])[],
   { replies, instead }: Done,
   tookMs: number,
 ): readonly Buffer[] {
   const spans = (): readonly Span[] => spansOf(replies, tookMs);
   let next = 0;
   let unit = 0;
+  const nextReply = (): Buffer => replies[next++] ?? unreadable;
   return works.map((work, place) => {
-    const own = cuts[place] ?? NO_CUTS;
-    const from = next;
-    if (work.form === 'plain' || work.form === 'cut') return replies[next++] ?? unreadable;
-    for (const cut of own) for (const piece of piecesIn(cut)) piece.reply = replies[next++] ?? unreadable;
-    return (
-      (isUnit(work, next - from) ? instead[unit++] : undefined) ?? replyTo(work, own.map(replyOfCut), spans)
+    if (work.form === 'plain' || work.form === 'cut') return nextReply();
+    const commands = placed[place] ?? NO_COMMANDS;
+    const count = commands.reduce(countPieces, 0);
+    const ofUnit = isUnit(work, count) ? instead[unit++] : undefined;
+    if (ofUnit !== undefined) {
+      next += count;
+      return ofUnit;
+    }
+    const own = commands.map(({ split }) =>
+      split === undefined ? nextReply() : replyToSplit(work, split, nextReply),
     );
+    return replyTo(work, own, spans);
   });
+}
+
+function replyToSplit(
+  { isResp3 }: Work,
+  { join, subcommands }: SplitCommand,
+  nextReply: () => Buffer,
+): Buffer {
+  const replies = subcommands.map(({ places }) => ({ places, raw: nextReply() }));
+  const failed = replies.find(({ raw }) => isError(raw));
+  if (failed !== undefined) return failed.raw;
+  const protocol = isResp3 ? 3 : 2;
+  const reply = joinedReply(join, replies, protocol);
+  return reply === undefined ? unreadable : encodeReply(reply, protocol);
 }
 
 function replyTo(
