@@ -13,7 +13,12 @@ import { GIVEN_UP_MS } from '../redis/frontend/connections/input-end.ts';
 export interface StandstillClocks extends Clocks {
   /** Each gives a measure of this thread's work so far, in milliseconds. The one that has risen most counts. */
   readonly work: readonly (() => number)[];
+  /** For how long this thread has waited for input so far. */
+  idleMs(): number;
 }
+
+/** After a long turn, a thread that never waits for input is taken to have caught up in this time. */
+const CATCH_UP_MS_MAX = 3_000;
 
 /** An idle thread samples this often, since its wait for input passes for standing still, or for a long turn. */
 export const sampleEveryMs = (failureTimeoutMs: number): number =>
@@ -31,7 +36,7 @@ export class Standstill {
   readonly #clocks: StandstillClocks;
   readonly #onStandstill: (ms: number) => void;
   #last: Sample;
-  #longTurnEndedAt = -Infinity;
+  #longTurnEnd = { at: -Infinity, idleMs: 0 };
 
   constructor(clocks: StandstillClocks, failureTimeoutMs: number, onStandstill: (ms: number) => void) {
     this.#clocks = clocks;
@@ -46,9 +51,13 @@ export class Standstill {
     if (passedMs >= Math.min(this.failureTimeoutMs, GIVEN_UP_MS)) this.sample();
   }
 
-  /** Whether input that has waited through a long turn may still be coming in. Valid after `check`. */
+  /**
+   * Whether input that has waited through a long turn may still be coming in. Only a thread that has waited for more
+   * knows that it has read all. Valid after `check`.
+   */
   get isAfterLongTurn(): boolean {
-    return this.#last.monotonic - this.#longTurnEndedAt < GIVEN_UP_MS;
+    const { at, idleMs } = this.#longTurnEnd;
+    return this.#last.monotonic - at < CATCH_UP_MS_MAX && this.#clocks.idleMs() - idleMs < GIVEN_UP_MS;
   }
 
   /** Unlike the wall clock, the uptime tells a suspend from a clock that was set. */
@@ -56,7 +65,7 @@ export class Standstill {
     const last = this.#last;
     const now = (this.#last = this.#read());
     const passedMs = Math.max(now.monotonic - last.monotonic, now.uptime - last.uptime);
-    if (passedMs >= GIVEN_UP_MS) this.#longTurnEndedAt = now.monotonic;
+    if (passedMs >= GIVEN_UP_MS) this.#longTurnEnd = { at: now.monotonic, idleMs: this.#clocks.idleMs() };
     const workedMs = Math.max(0, ...now.work.map((ms, place) => ms - (last.work[place] ?? ms)));
     if (passedMs - workedMs >= this.failureTimeoutMs) this.#onStandstill(passedMs - workedMs);
   }

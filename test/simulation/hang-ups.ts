@@ -107,17 +107,20 @@ export class HangUpTrial {
     const [key, kept] = [this.#newKey(), this.#newKey()];
     const owner = this.#ownerOf(key);
     const port = this.#world.pick(this.#ports.filter(({ gateway }) => gateway !== owner.gateway));
-    const wire = port.connect();
+    const early = this.#world.chance(50) ? port.connect() : undefined;
     this.#pass(5);
     const { standstills } = port;
     const ms = this.#world.between(GIVEN_UP_MS + 50, GIVEN_UP_MS + 100);
     this.cluster.say(`── a gateway is busy for ${ms} ms`);
     port.gateway.process.pause(ms, false);
-    wire.send(this.#staleWrite(key));
+    early?.send(this.#staleWrite(key));
     port
       .connect()
       .send([`SET ${kept} sent`])
       .close();
+    this.#pass(1);
+    // A new connection waits for the client that has left.
+    const wire = early ?? port.connect().send(this.#staleWrite(key));
     this.#pass(GIVEN_UP_MS + 5);
     wire.close();
     this.#writeElsewhere(port, key, ms);

@@ -52,6 +52,7 @@ export class Port {
       monotonic: () => clock.monotonic(),
       wall: () => clock.wall(),
       uptime: () => clock.uptime(),
+      idleMs: time.idleMs,
       work: [],
     };
     const standstill = new Standstill(clocks, failureTimeoutMs, () => {

@@ -13,7 +13,8 @@ export class StandstillWatch {
 
   constructor(failureTimeoutMs: number, onStandstill: (ms: number) => void) {
     const work = [(runnableMs ??= runnableClock()), busyMs];
-    this.#standstill = new Standstill({ work, ...machineClocks }, failureTimeoutMs, onStandstill);
+    const idleMs = (): number => performance.nodeTiming.idleTime;
+    this.#standstill = new Standstill({ work, idleMs, ...machineClocks }, failureTimeoutMs, onStandstill);
     this.#timer = this.#startTimer();
   }
 

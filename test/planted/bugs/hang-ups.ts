@@ -81,6 +81,15 @@ export const hangUps: readonly Bug[] = [
     ],
   },
   {
+    name: 'waiting-newcomer-never-gives-up',
+    rule: 'E13',
+    leavesOut: 'A busy gateway runs the write of a new client that has given up behind a departed one.',
+    test,
+    edits: [
+      { file: 'src/redis/frontend/connections/input-end.ts', find: ' || inputBytes > 0 ?', replace: ' ?' },
+    ],
+  },
+  {
     name: 'any-hang-up-in-a-long-turn-gives-up',
     rule: 'E13',
     leavesOut: 'A busy gateway drops the write of a client that has sent and closed.',

@@ -147,13 +147,15 @@ describe('a gateway whose turn is long, but no standstill', () => {
       const [known, resetting] = [await sent(gateway, 'PING\r\n'), await sent(gateway, 'PING\r\n')];
       await Promise.all([once(known, 'data'), once(resetting, 'data')]);
       cluster.coordination.signal('SIGSTOP');
-      for (const socket of [known, resetting]) socket.write('SET state running\r\n');
-      const queued = await sent(gateway, 'SET state running\r\nSET other running\r\n');
+      known.write('SET state known\r\n');
+      resetting.write('SET state resetting\r\n');
+      const queued = await sent(gateway, 'SET state queued\r\nSET other running\r\n');
       const muted = await sent(gateway, 'CLIENT REPLY OFF\r\nSET muted 1\r\n');
       await once(connect(gateway).end('SET forgotten 1\r\n').resume(), 'finish');
+      const behind = await sent(gateway, 'SET state behind\r\n');
       // eslint-disable-next-line eslint-js/no-restricted-syntax -- The clients must wait long enough to have given up.
       await pause(5 * GIVEN_UP_MS);
-      for (const socket of [known, queued, muted]) socket.destroy();
+      for (const socket of [known, queued, muted, behind]) socket.destroy();
       resetting.resetAndDestroy();
       await eventually(owner, 'SET state done', 'OK');
       cluster.coordination.signal('SIGCONT');

@@ -177,9 +177,7 @@ class EpollSocket implements PlainSocket, Watched {
       if (length <= 0) break;
       this.#events?.received({ bytes: this.#input, at: 0, end: length });
     }
-    if (this.#isClosed) return;
-    this.destroy();
-    this.#events?.failed?.();
+    if (!this.#isClosed) this.#closeFailed();
   }
 
   #read(readsLeft = this.#events?.readsPerTurn ?? 1): void {
@@ -297,8 +295,13 @@ class EpollSocket implements PlainSocket, Watched {
 
   #fail(): void {
     this.#error = this.#epoll.system.failure;
-    this.destroy();
+    this.#closeFailed();
+  }
+
+  /** The file stays open during the call, so that the kernel can still be asked for `silenceBeforeEndMs`. */
+  #closeFailed(): void {
     this.#events?.failed?.();
+    this.destroy();
   }
 
   destroy(): void {

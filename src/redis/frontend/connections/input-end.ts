@@ -127,13 +127,16 @@ export class InputEnd {
     return silenceMs >= GIVEN_UP_MS ? 'yes' : 'no';
   }
 
+  /** Undefined unless the client has commands that are unanswered, or still wait for their turn. */
   #silenceMs(): number | undefined {
-    return this.#client.pending > 0 ? this.#socket.silenceBeforeEndMs?.() : undefined;
+    const { pending, inputBytes } = this.#client;
+    return pending > 0 || inputBytes > 0 ? this.#socket.silenceBeforeEndMs?.() : undefined;
   }
 
   /** Whether the client has given up, although the end of its input has not been read yet. */
   get isOverUnread(): boolean {
-    return !this.isOver && this.#client.wantsReply && (this.#silenceMs() ?? 0) >= GIVEN_UP_MS;
+    const { pending, wantsReply } = this.#client;
+    return !this.isOver && pending > 0 && wantsReply && (this.#silenceMs() ?? 0) >= GIVEN_UP_MS;
   }
 
   /** Whether a new connection could overtake the client's commands. One that has not logged in delays nobody. */
