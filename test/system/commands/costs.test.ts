@@ -2,7 +2,8 @@
  * What everyday commands cost, in counts: at an owner and its two followers, and through the gateway of a ring. Counts are the same
  * on every machine, so a regression fails on the day on which it is made. `npm run bench -- costs` has those of real servers.
  *
- * Commands come 50 at a time, or in a ring 16 for each slave. V8's optimizers are off, since they remove allocations at a moment that varies. That is why this
+ * Commands come 50 at a time, or in a ring 16 for each slave; some also come as one pipeline of 16. A transaction comes alone, and
+ * counts as one command. V8's optimizers are off, since they remove allocations at a moment that varies. That is why this
  * file needs a process of its own. V8 also allocates for itself now and then, which only adds, so the lesser of two equal passes counts.
  */
 import { setFlagsFromString } from 'node:v8';
@@ -16,6 +17,7 @@ import { CountedSlaves } from '../../support/costs/counted-slaves.ts';
 import { watchHeap } from '../../support/costs/heap.ts';
 
 const BATCH = 50;
+const PIPELINE = 16;
 const WARMING_BATCHES = 20;
 const MEASURED_BATCHES = 10;
 
@@ -61,17 +63,48 @@ const FIGURES: Readonly<Record<string, Costs>> = {
   'AUTH app any; GET key:#': { allocated: 440, logged: 0, sent: 0 },
 };
 
+/** Commas part the commands of a transaction. */
+const MULTI_OF_FOUR = 'MULTI, HSET order:# item #, INCR orders:#, SADD kinds:# books, SET note:# VALUE, EXEC';
+
+/** The hash that `HGET` reads is small, and exists. */
+const PIPELINE_FIGURES: Readonly<Record<string, Costs>> = {
+  'SET key:# VALUE': { allocated: 7_960, logged: 293, sent: 203 },
+  'HSET hash:# field VALUE': { allocated: 11_334, logged: 323, sent: 223 },
+  'HMSET user name Ada field VALUE; HGET user field': { allocated: 5_013, logged: 0, sent: 0 },
+  [MULTI_OF_FOUR]: { allocated: 98_106, logged: 798, sent: 654 },
+};
+
+const OWNERS = [
+  { title: 'what a command costs', size: BATCH, rows: FIGURES },
+  { title: `what a command costs in a pipeline of ${PIPELINE}`, size: PIPELINE, rows: PIPELINE_FIGURES },
+];
+
+const argsOf = (command: string, number: () => string): string[] =>
+  command.replaceAll('#', number).replaceAll('VALUE', 'x'.repeat(64)).split(' ');
+
+/** How often a batch has this line. */
+const countOf = (line: string, size: number): number => (line === MULTI_OF_FOUR ? 1 : size);
+
+function batchOf(line: string, size: number, number: () => string): Buffer {
+  const commands = Array.from({ length: countOf(line, size) }, () => line.split(', ')).flat();
+  return Buffer.concat(commands.map((command) => encodeCommand(argsOf(command, number))));
+}
+
 /** Of each command, on new slaves. */
-function measure(allocated: () => number): Record<string, Costs & { readonly commits: number }> {
+function measure(
+  rows: typeof FIGURES,
+  size: number,
+  allocated: () => number,
+): Record<string, Costs & { readonly commits: number }> {
   const [slaves, random] = [new CountedSlaves(), prng(1)];
   const number = (): string => `${below(random, 10_000)}`.padStart(12, '0');
 
   function costsOf(lines: string) {
     const setup = lines.split('; ');
     const line = setup.pop();
-    for (const one of setup) expect(slaves.run(encodeCommand(one.split(' '))).join('')).to.equal('+OK\r\n');
-    const args = (): string[] => line.replaceAll('#', number).replaceAll('VALUE', 'x'.repeat(64)).split(' ');
-    const batch = (): Buffer => Buffer.concat(Array.from({ length: BATCH }, () => encodeCommand(args())));
+    for (const one of setup)
+      expect(slaves.run(encodeCommand(argsOf(one, number))).join('')).to.equal('+OK\r\n');
+    const batch = (): Buffer => batchOf(line, size, number);
     for (let done = 0; done < WARMING_BATCHES; done += 1) slaves.run(batch());
     const batches = Array.from({ length: MEASURED_BATCHES }, batch);
     const before = { ...slaves.sums, allocated: allocated() };
@@ -80,32 +113,34 @@ function measure(allocated: () => number): Record<string, Costs & { readonly com
     expect(Buffer.concat(replies).toString('latin1'), line)
       .to.match(/^[+:$*]/)
       .and.not.match(/^-/m);
-    const each = (name: string): number => (after[name] - before[name]) / (BATCH * MEASURED_BATCHES);
+    const each = (name: string): number =>
+      (after[name] - before[name]) / (countOf(line, size) * MEASURED_BATCHES);
     const commits = (after.commits - before.commits) / MEASURED_BATCHES;
     return { allocated: each('allocated'), logged: each('logged'), sent: each('sent'), commits };
   }
 
-  return Object.fromEntries(Object.keys(FIGURES).map((line) => [line, costsOf(line)]));
+  return Object.fromEntries(Object.keys(rows).map((line) => [line, costsOf(line)]));
 }
 
-describe('what a command costs', () => {
-  let passes: ReturnType<typeof measure>[];
+for (const { title, size, rows } of OWNERS)
+  describe(title, () => {
+    let passes: ReturnType<typeof measure>[];
 
-  before(() => {
-    setFlagsFromString('--no-turbofan --no-maglev');
-    const allocated = watchHeap();
-    passes = [measure(allocated), measure(allocated)];
-  });
-
-  for (const [line, figures] of Object.entries(FIGURES))
-    it(line, () => {
-      const found = passes.map((pass) => pass[line]);
-      for (const { commits } of found)
-        expect(commits, 'commits of a batch').to.equal(figures.logged > 0 ? 3 : 0);
-      for (const [name, margin] of Object.entries(MARGINS))
-        expect(Math.min(...found.map((one) => one[name])), name).to.be.at.most(figures[name] * margin);
+    before(() => {
+      setFlagsFromString('--no-turbofan --no-maglev');
+      const allocated = watchHeap();
+      passes = [measure(rows, size, allocated), measure(rows, size, allocated)];
     });
-});
+
+    for (const [line, figures] of Object.entries(rows))
+      it(line, () => {
+        const found = passes.map((pass) => pass[line]);
+        for (const { commits } of found)
+          expect(commits, 'commits of a batch').to.equal(figures.logged > 0 ? 3 : 0);
+        for (const [name, margin] of Object.entries(MARGINS))
+          expect(Math.min(...found.map((one) => one[name])), name).to.be.at.most(figures[name] * margin);
+      });
+  });
 
 const RING_BATCH = 16;
 const RING_WARMING_COMMANDS = 1_152;
@@ -130,6 +165,8 @@ const RINGS: readonly {
   database?: number;
   /** Without order, a pipeline's commands go as those of separate clients do. */
   isOrdered?: true;
+  /** The commands that come at a time, unless those are 16 for each slave. */
+  pipeline?: number;
   rows: Record<string, readonly number[]>;
 }[] = [
   {
@@ -181,11 +218,23 @@ const RINGS: readonly {
       'MSET key:# VALUE key:# VALUE': [49_500, 878, 675, 253, 0.417, 0.203],
     },
   },
+  {
+    slaves: 3,
+    partitions: 16,
+    isOrdered: true,
+    pipeline: PIPELINE,
+    rows: {
+      'SET key:# VALUE': [66_854, 630, 530, 120, 1.25, 0.641],
+      'HSET hash:# field VALUE': [68_933, 668, 563, 133, 1.25, 0.657],
+      'HGET hash:# field': [15_624, 0, 0, 64, 0, 0],
+      [MULTI_OF_FOUR]: [573_133, 2_778, 2_477, 382, 14.625, 10.25],
+    },
+  },
 ];
 
 /** Of each command, on a new ring. */
 function measureRing(
-  { slaves, partitions, database = 0, isOrdered, rows }: (typeof RINGS)[number],
+  { slaves, partitions, database = 0, isOrdered, pipeline, rows }: (typeof RINGS)[number],
   allocated: () => number,
 ) {
   const [ring, random] = [
@@ -203,17 +252,14 @@ function measureRing(
   }
 
   function costsOf(line: string): RingCosts {
-    const args = (): string[] => line.replaceAll('#', number).replaceAll('VALUE', 'x'.repeat(64)).split(' ');
     const size = RING_BATCH * slaves;
-    const batch = (): Buffer => Buffer.concat(Array.from({ length: size }, () => encodeCommand(args())));
+    const batch = (): Buffer => batchOf(line, pipeline ?? size, number);
     for (let done = 0; done < RING_WARMING_COMMANDS; done += size) ring.run(batch());
     const batches = Array.from({ length: RING_MEASURED_COMMANDS / size }, batch);
     const replies: Buffer[] = [];
-    const costs = during(
-      () => replies.push(...batches.flatMap((one) => ring.run(one))),
-      RING_MEASURED_COMMANDS,
-    );
-    expect(replies, line).to.have.lengthOf(RING_MEASURED_COMMANDS);
+    const count = batches.length * countOf(line, pipeline ?? size);
+    const costs = during(() => replies.push(...batches.flatMap((one) => ring.run(one))), count);
+    expect(replies, line).to.have.lengthOf(count * line.split(', ').length);
     expect(replies.join(''), line).not.to.match(/^-/m);
     return costs;
   }
@@ -229,7 +275,7 @@ function measureRing(
 }
 
 for (const ring of RINGS)
-  describe(`what a command costs at the gateway of ${ring.slaves} slaves and ${ring.partitions} partitions, in database ${ring.database ?? 0}${ring.isOrdered ? ', in order' : ''}`, () => {
+  describe(`what a command costs at the gateway of ${ring.slaves} slaves and ${ring.partitions} partitions, in database ${ring.database ?? 0}${ring.isOrdered ? ', in order' : ''}${ring.pipeline ? `, in a pipeline of ${ring.pipeline}` : ''}`, () => {
     let passes: ReturnType<typeof measureRing>[];
 
     before(() => {
