@@ -355,6 +355,7 @@ export default defineConfig({
         'order/versions': 'error',
         'order/redis': 'error',
         'order/slave': 'error',
+        'order/serving': 'error',
         // This is oxlint's own rule, so that it does not replace the list above.
         'no-restricted-imports': [
           'error',

@@ -77,6 +77,25 @@ const SLAVE_ORDER = [
   'main.ts',
 ];
 
+/** The folders of src/slave/serving, from below. Each may import those before it. */
+const SERVING_ORDER = [
+  'links',
+  'guards',
+  'notifications',
+  'scans',
+  'indexes',
+  'reads',
+  'prefetch',
+  'backup',
+  'writes',
+  'requests',
+  'commands',
+  'rounds',
+  'conductor',
+  'search',
+  'dispatch',
+];
+
 const usesInOrder = (order) => Object.fromEntries(order.map((name, index) => [name, order.slice(0, index)]));
 
 /**
@@ -138,5 +157,6 @@ export default {
     src: importOrder('src', USES),
     redis: importOrder('src/redis', usesInOrder(REDIS_ORDER)),
     slave: importOrder('src/slave', usesInOrder(SLAVE_ORDER)),
+    serving: importOrder('src/slave/serving', usesInOrder(SERVING_ORDER)),
   },
 };

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { waitersOf } from '../../src/slave/replication/role.ts';
-import { PROBE_MS_MAX } from '../../src/slave/serving/blocking/gateway-waiters.ts';
+import { PROBE_MS_MAX } from '../../src/slave/serving/commands/gateway-waiters.ts';
 import { OneRedis, type Talker } from './one-redis.ts';
 
 const PLACES = { 'the master': 0, 'another machine': 1 };

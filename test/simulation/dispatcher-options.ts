@@ -1,7 +1,7 @@
 /** What the dispatchers of simulated slaves and gateways are started with. */
 import type { CommitGroupLimits } from '../../src/common/commit-group.ts';
 import type { DispatcherOptions } from '../../src/redis/frontend/session/role.ts';
-import type { SlaveOptions } from '../../src/slave/serving/commands/slave-commands.ts';
+import type { SlaveOptions } from '../../src/slave/serving/dispatch/slave-commands.ts';
 import { dispatcherOptionsOf } from '../support/fakes/dispatcher-options.ts';
 import { clockOf, type Process } from './process.ts';
 

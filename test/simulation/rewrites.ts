@@ -17,7 +17,7 @@ import type { Cluster } from './cluster.ts';
 import type { SlaveProcess } from './slave.ts';
 import type { Workload } from './workload.ts';
 import type { World } from './world.ts';
-import { flushAllBut } from '../../src/slave/serving/commands/flush.ts';
+import { flushAllBut } from '../../src/slave/serving/writes/flush.ts';
 
 const EVERYTHING = { records: 1_000_000, bytes: 1 << 30 };
 

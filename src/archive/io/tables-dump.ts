@@ -6,7 +6,7 @@ import type { Family } from '../../redis/rdb/header.ts';
 import { USERS_FIELD } from '../../redis/dumps/users-field.ts';
 import { placeIn } from '../../slave/serving/backup/snapshots.ts';
 import { StoredDatabases } from '../../slave/serving/backup/stored-databases.ts';
-import { badPlace } from '../../slave/serving/reads/scan.ts';
+import { badPlace } from '../../slave/serving/scans/scan.ts';
 import { aboutOf } from '../../transfer/backup.ts';
 import type { Sink } from '../../transfer/context.ts';
 import { BackupOutput, type Made } from '../../transfer/files/backup-output.ts';

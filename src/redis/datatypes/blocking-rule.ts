@@ -4,7 +4,7 @@
  *     write('blpop', blpop, '…', { blocks: { timeout: (args) => timeoutOf(args.at(-1)), type: 'list', wakes: 'first', isWokenBy } })
  *
  * The command's function never blocks: it answers nil if there is nothing. The partition's owner then runs it again
- * whenever one of its keys may be ready (`slave/serving/blocking`). For keys of several partitions, each owner
+ * whenever one of its keys may be ready (`slave/serving/requests`). For keys of several partitions, each owner
  * wakes the client instead, and its gateway runs the command (`frontend/blocking/spanning-wait.ts`).
  */
 import { MODIFIED } from '../../common/key-change.ts';

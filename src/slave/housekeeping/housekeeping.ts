@@ -5,14 +5,14 @@
  * These tasks run on the timer tick, each at its own pace. Safety depends on none of them. The work per tick is
  * bounded, so that it never stalls the event loop.
  */
-import { selectedCounts } from '../serving/reads/mapped-counts.ts';
+import { selectedCounts } from '../serving/scans/mapped-counts.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import { scaledToDisk, scaledToMachine } from '../../common/disk-space.ts';
 import { severityOf } from '../../common/message/health.ts';
 import { indexSummaryOf } from '../../common/message/index-summary.ts';
 import { after, FOREVER, type Instant, later, sooner } from '../../common/time.ts';
 import { reportDigests } from '../integrity/digests.ts';
-import { evictSome, isEvictionDue } from '../serving/eviction/eviction.ts';
+import { evictSome, isEvictionDue } from '../serving/writes/eviction.ts';
 import { isWithholding, sendWithheldAcks } from '../replication/flow-control.ts';
 import { sendWaiting, tickGrow } from '../migration/sender.ts';
 import { isCheckBehind } from '../migration/source-check.ts';
@@ -47,14 +47,14 @@ import { sweepSome, sweepWithin } from './sweep.ts';
 import { unlessBroken } from '../replication/table-damage.ts';
 import { keptLogBytesOf, RETIRED_KEEP_MS, trimLog } from '../persistence/retention.ts';
 import { scrubSome } from '../integrity/scrub.ts';
-import { indexReportsOf } from '../serving/search/reports.ts';
+import { indexReportsOf } from '../serving/indexes/reports.ts';
 import { probesDueAt, tendHealth } from '../control/probing.ts';
 import { takesManyKeys } from '../tables/checkpoint.ts';
 import { reviewPages } from '../persistence/page-budget.ts';
 import { waitingKeysOf } from '../persistence/write-stall.ts';
-import { indexVectorSets } from '../serving/search/vector-hints.ts';
-import { tendIndexCache } from '../serving/search/caching.ts';
-import { indexSome } from '../serving/search/indexing.ts';
+import { indexVectorSets } from '../serving/indexes/vector-hints.ts';
+import { tendIndexCache } from '../serving/indexes/caching.ts';
+import { indexSome } from '../serving/indexes/indexing.ts';
 
 /**
  * The interval between a table's checkpoints; the tables are staggered. The interval is long, so that repeated writes

@@ -3,7 +3,7 @@ import type { Key } from '../../common/ids.ts';
 import { partitionOfKey, UNSHARDED } from '../../common/slot.ts';
 import { isMember, type Replica } from '../replication/replica.ts';
 import { unlessBroken } from '../replication/table-damage.ts';
-import { existingIndexesOf, isOfRing } from '../serving/search/indexing.ts';
+import { existingIndexesOf, isOfRing } from '../serving/indexes/indexing.ts';
 import type { State } from '../state.ts';
 import { databaseMapOf, lookup } from '../tables/tables.ts';
 

@@ -16,7 +16,7 @@ import { onConfiguration } from '../control/configurations.ts';
 import { onIrreplaceable, onRebuild, tellDamageAgain } from '../integrity/damage-reports.ts';
 import { onDiverged } from '../integrity/digests.ts';
 import { withElections } from '../control/elected.ts';
-import { onConfirmed } from '../serving/requests/authority.ts';
+import { onConfirmed } from '../serving/guards/authority.ts';
 import { noteMinCopies } from '../serving/writes/replicas-to-write.ts';
 import { onDropGrow, onGrow, tellGrown } from '../migration/sender.ts';
 import { fence } from '../replication/hard-state.ts';

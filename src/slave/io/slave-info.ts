@@ -2,13 +2,13 @@
 import { evictionSections, type InfoSection, keyspaceSection } from '../../redis/frontend/info/info.ts';
 import { IS_MASTER } from '../../redis/frontend/info/merged-info.ts';
 import { wallNow } from '../../common/io/clock.ts';
-import { dataBytesOf, KeyspaceStats } from '../serving/reads/keyspace-stats.ts';
+import { dataBytesOf, KeyspaceStats } from '../serving/scans/keyspace-stats.ts';
 import { ownOf } from '../own-and-previous.ts';
 import type { State } from '../state.ts';
 import { leftoverRecordsOf } from '../replication/leftovers.ts';
 import { indexSummaryOf } from '../../common/message/index-summary.ts';
 import { searchSections } from '../../redis/frontend/info/search-sections.ts';
-import { indexReportsOf } from '../serving/search/reports.ts';
+import { indexReportsOf } from '../serving/indexes/reports.ts';
 
 /** The figures that come from `ClientServer`. */
 export interface ClientStats {

@@ -12,7 +12,7 @@ import type { OwnStats } from '../../gateway/io/port.ts';
 import { RecentMean } from '../control/recent-mean.ts';
 import type { ClientServer } from './client-server.ts';
 import type { MachineRunner } from './machine-runner.ts';
-import { expiringKeysOf } from '../serving/reads/keyspace-stats.ts';
+import { expiringKeysOf } from '../serving/scans/keyspace-stats.ts';
 import { leftoverRecordsOf } from '../replication/leftovers.ts';
 
 interface Sources {

@@ -2,7 +2,7 @@
 import type { Bug } from '../bug.ts';
 
 const WAITING = 'test/simulation/busy.test.ts';
-const EVALUATION = 'src/slave/serving/requests/evaluation.ts';
+const EVALUATION = 'src/slave/serving/guards/evaluation.ts';
 
 export const busy: readonly Bug[] = [
   {
@@ -42,21 +42,21 @@ export const busy: readonly Bug[] = [
     name: 'failed-command-leaves-its-writes',
     rule: 'B3',
     leavesOut: 'What a command wrote before it broke an invariant is committed.',
-    test: 'test/slave/serving/requests/evaluation.test.ts',
+    test: 'test/slave/serving/guards/evaluation.test.ts',
     edits: [{ file: EVALUATION, find: '    writeSet.undo();\n', replace: '' }],
   },
   {
     name: 'no-quarantine',
     rule: 'B4',
     leavesOut: 'The next owner runs the command of which the last one has died.',
-    test: 'test/slave/serving/requests/evaluation.test.ts',
+    test: 'test/slave/serving/guards/evaluation.test.ts',
     edits: [{ file: EVALUATION, find: 'if (termMs !== undefined)', replace: 'if (false)' }],
   },
   {
     name: 'suspect-dies-with-leader',
     rule: 'B4',
     leavesOut: 'A command that ends a slave and its leader together goes on to the next owner.',
-    test: 'test/slave/serving/requests/evaluation.test.ts',
+    test: 'test/slave/serving/guards/evaluation.test.ts',
     edits: [{ file: 'src/slave/quarantine/quarantine.ts', find: '!isLinked(slave)', replace: 'false' }],
   },
   {
@@ -118,7 +118,7 @@ export const busy: readonly Bug[] = [
     test: 'test/slave/housekeeping/quarantine-review.test.ts',
     edits: [
       {
-        file: 'src/slave/serving/search/index-source.ts',
+        file: 'src/slave/serving/indexes/index-source.ts',
         find: 'quarantine.documents.has(name)',
         replace: 'false',
       },

@@ -57,8 +57,10 @@ export const copies: readonly Bug[] = [
     name: 'move-passes-a-seal',
     rule: 'T1',
     leavesOut: 'A round changes keys after a cut-over has copied them.',
-    test: 'test/slave/serving/move/batches.test.ts',
-    edits: [{ file: 'src/slave/serving/move/batches.ts', find: 'batch.from === batch.to', replace: 'false' }],
+    test: 'test/slave/serving/writes/move-batches.test.ts',
+    edits: [
+      { file: 'src/slave/serving/writes/move-batches.ts', find: 'batch.from === batch.to', replace: 'false' },
+    ],
   },
   {
     name: 'archive-is-complete-without-a-cut',

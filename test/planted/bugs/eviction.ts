@@ -2,7 +2,7 @@
 import type { Bug } from '../bug.ts';
 import { CRASHES } from '../worlds.ts';
 
-const EVICTION = 'src/slave/serving/eviction/eviction.ts';
+const EVICTION = 'src/slave/serving/writes/eviction.ts';
 
 export const eviction: readonly Bug[] = [
   {
@@ -40,7 +40,7 @@ export const eviction: readonly Bug[] = [
     name: 'pages-of-a-victim-wait-for-the-sweep',
     rule: 'C2',
     leavesOut: 'The pages of an evicted collection still count, so other keys are evicted for them.',
-    test: 'test/slave/serving/eviction/eviction.test.ts',
+    test: 'test/slave/serving/writes/eviction.test.ts',
     edits: [{ file: EVICTION, find: '      if (this.#removeAbandoned(tallies)) continue;\n', replace: '' }],
   },
   {

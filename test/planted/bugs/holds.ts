@@ -134,7 +134,7 @@ export const holds: readonly Bug[] = [
     isOfTransactions: true,
     edits: [
       {
-        file: 'src/slave/serving/requests/read-view.ts',
+        file: 'src/slave/serving/reads/read-view.ts',
         find: 'run.step !== undefined || !mayHaveLocks(this.#replica)',
         replace: 'true',
       },
@@ -222,7 +222,7 @@ export const holds: readonly Bug[] = [
     isOfTransactions: true,
     edits: [
       {
-        file: 'src/slave/serving/blocking/serving.ts',
+        file: 'src/slave/serving/requests/serving-waiters.ts',
         find: 'pendingEntry.readView.lockMetBy(writeSet, command.run) !== undefined',
         replace: 'false',
       },
@@ -274,7 +274,7 @@ export const holds: readonly Bug[] = [
     isOfTransactions: true,
     edits: [
       {
-        file: 'src/slave/serving/requests/read-view.ts',
+        file: 'src/slave/serving/reads/read-view.ts',
         find: ' && writeSet.expired.length === 0',
         replace: '',
       },

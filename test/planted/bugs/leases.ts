@@ -6,7 +6,7 @@ import { CRASHES, CUTS } from '../worlds.ts';
 const FENCING = 'src/coordination/reconfiguration/fencing.ts';
 const LEASES = 'src/slave/replication/leases.ts';
 const REPLICA = 'src/slave/replication/replica.ts';
-const AUTHORITY = 'src/slave/serving/requests/authority.ts';
+const AUTHORITY = 'src/slave/serving/guards/authority.ts';
 const DATA_COMMANDS = 'src/slave/serving/commands/data-commands.ts';
 
 export const leases: readonly Bug[] = [

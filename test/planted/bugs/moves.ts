@@ -1,7 +1,7 @@
 /** A move in, without one of its rules. */
 import type { Bug } from '../bug.ts';
 
-const BATCHES = 'src/slave/serving/move/batches.ts';
+const BATCHES = 'src/slave/serving/writes/move-batches.ts';
 const SIMULATION = 'test/simulation/moving.test.ts';
 const APPLIER = 'test/transfer/apply/applier.test.ts';
 const STALE_KEYS = 'test/transfer/apply/stale-keys-law.test.ts';
@@ -115,14 +115,14 @@ export const moves: readonly Bug[] = [
     name: 'missing-json-path-is-passed-over',
     rule: 'T4',
     leavesOut: 'A JSON write along a path that the source has created changes nothing, and gives no error.',
-    test: 'test/slave/serving/move/batches.test.ts',
+    test: 'test/slave/serving/writes/move-batches.test.ts',
     edits: [{ file: BATCHES, find: 'refusal ?? runPart(', replace: 'runPart(' }],
   },
   {
     name: 'batch-goes-on-after-an-error',
     rule: 'T4',
     leavesOut: 'A command that fails is passed over, and the data differs from that of the source.',
-    test: 'test/slave/serving/move/batches.test.ts',
+    test: 'test/slave/serving/writes/move-batches.test.ts',
     edits: [
       {
         file: BATCHES,

@@ -25,7 +25,7 @@ export const once: readonly Bug[] = [
     rule: 'E2',
     leavesOut: 'A write that is logged and not committed yet counts as new when it comes again.',
     worlds: RESENDING,
-    test: 'test/slave/serving/commands/slave-commands.test.ts',
+    test: 'test/slave/serving/dispatch/slave-commands.test.ts',
     edits: [
       {
         file: REQUESTS,
@@ -109,7 +109,7 @@ export const once: readonly Bug[] = [
     name: 'own-write-done-again',
     rule: 'O1',
     leavesOut: 'The partition does not ask whether it has done a write that its client has numbered.',
-    test: 'test/slave/serving/commands/slave-commands.test.ts',
+    test: 'test/slave/serving/dispatch/slave-commands.test.ts',
     edits: [
       {
         file: KNOWN,

@@ -2,7 +2,7 @@
 import type { Bug } from '../bug.ts';
 import { COPYING, CRASHES, CUTS, MORTALS } from '../worlds.ts';
 
-const PLAIN_READS = 'src/slave/serving/fast-path/plain-reads.ts';
+const PLAIN_READS = 'src/slave/serving/commands/plain-reads.ts';
 const REPLICA = 'src/slave/replication/replica.ts';
 
 export const reads: readonly Bug[] = [
@@ -86,7 +86,7 @@ export const reads: readonly Bug[] = [
     name: 'plain-reads-before-the-clock',
     rule: 'P4',
     leavesOut: 'Plain reads are answered if the leases held before they were read, not after.',
-    test: 'test/slave/serving/fast-path/plain-reads.test.ts',
+    test: 'test/slave/serving/commands/plain-reads.test.ts',
     guardedBy:
       'the order of events: the command had come before the first look, so its client sees a value that was current while it waited.',
     edits: [{ file: PLAIN_READS, find: '(now >= this.#until', replace: '(this.#now >= this.#until' }],

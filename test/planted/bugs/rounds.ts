@@ -361,7 +361,7 @@ export const rounds: readonly Bug[] = [
     isOfTransactions: true,
     edits: [
       {
-        file: 'src/slave/serving/requests/read-view.ts',
+        file: 'src/slave/serving/reads/read-view.ts',
         find: 'lock?.spares?.(key) !== true',
         replace: 'true',
       },

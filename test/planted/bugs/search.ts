@@ -3,12 +3,12 @@ import type { Bug } from '../bug.ts';
 
 const SEARCH = 'src/redis/search';
 const SIMULATION = 'test/simulation/searches.test.ts';
-const COMMANDS = 'test/slave/serving/search/search-host.test.ts';
+const COMMANDS = 'test/slave/serving/indexes/search-host.test.ts';
 const CACHE = 'src/slave/search/cache';
 const SAVED = 'test/slave/search/cache/saved-indexes.test.ts';
 const GRAPHS = 'test/slave/search/cache/graph-keeper.test.ts';
 const VECTOR_SETS = 'test/slave/search/vector-sets.test.ts';
-const INDEXING = 'test/slave/serving/search/indexing.test.ts';
+const INDEXING = 'test/slave/serving/indexes/indexing.test.ts';
 
 export const search: readonly Bug[] = [
   {

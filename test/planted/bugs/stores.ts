@@ -153,7 +153,7 @@ export const stores: readonly Bug[] = [
     leavesOut:
       'A flushed table is cleared before the next is stored, so a start finds nothing that its WAL continues.',
     worlds: { ...CRASHES, partitions: 2 },
-    test: 'test/slave/serving/commands/flush.test.ts',
+    test: 'test/slave/serving/writes/flush.test.ts',
     edits: [
       {
         file: 'src/slave/replication/checkpointer.ts',
@@ -180,7 +180,7 @@ export const stores: readonly Bug[] = [
     name: 'writes-see-what-is-flushed',
     rule: 'I17',
     leavesOut: 'A write behind an uncommitted flush finds the keys from before.',
-    test: 'test/slave/serving/commands/flush.test.ts',
+    test: 'test/slave/serving/writes/flush.test.ts',
     edits: [
       {
         file: 'src/slave/replication/prepared.ts',
@@ -196,7 +196,7 @@ export const stores: readonly Bug[] = [
     test: 'test/slave/log/patch.test.ts',
     edits: [
       {
-        file: 'src/slave/serving/requests/read-view.ts',
+        file: 'src/slave/serving/reads/read-view.ts',
         find: 'unlessBroken(host, table, () => this.find(key))?.value;',
         replace: 'lookup(host.tables, table, key)?.value;',
       },

@@ -1,7 +1,7 @@
 /** Clients that block or watch. */
 import type { Bug } from '../bug.ts';
 
-const SERVING = 'src/slave/serving/blocking/serving.ts';
+const SERVING = 'src/slave/serving/requests/serving-waiters.ts';
 const BLOCKED = 'test/simulation/blocked-at-owner.test.ts';
 const WATCHING = 'test/simulation/watching.test.ts';
 
@@ -38,7 +38,7 @@ export const waits: readonly Bug[] = [
     rule: 'W9',
     leavesOut:
       'A blocking command that was sent again takes an element, although its client has left meanwhile.',
-    test: 'test/slave/serving/blocking/gateway-waiters.test.ts',
+    test: 'test/slave/serving/commands/gateway-waiters.test.ts',
     edits: [
       {
         file: 'src/slave/serving/requests/requests.ts',
@@ -52,7 +52,7 @@ export const waits: readonly Bug[] = [
     rule: 'W9',
     leavesOut:
       'A client whose time is over before its command has run gets nil from a list that has elements.',
-    test: 'test/slave/serving/blocking/gateway-waiters.test.ts',
+    test: 'test/slave/serving/commands/gateway-waiters.test.ts',
     edits: [{ file: SERVING, find: ' && waiter.since > 0', replace: '' }],
   },
   {
@@ -76,7 +76,7 @@ export const waits: readonly Bug[] = [
     test: WATCHING,
     edits: [
       {
-        file: 'src/slave/serving/transactions/transactions.ts',
+        file: 'src/slave/serving/commands/transactions.ts',
         find: ' awaitsWrites: true,',
         replace: '',
       },
@@ -100,7 +100,7 @@ export const waits: readonly Bug[] = [
     name: 'watch-outlasts-foreign-entries',
     rule: 'W12',
     leavesOut: 'An owner keeps its watches although its log has got writes that another owner evaluated.',
-    test: 'test/slave/serving/transactions/watches.test.ts',
+    test: 'test/slave/serving/links/watches.test.ts',
     edits: [
       {
         file: 'src/slave/replication/history.ts',

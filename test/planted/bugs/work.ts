@@ -82,7 +82,7 @@ export const work: readonly Bug[] = [
     test: 'test/redis/frontend/scripting/outcomes.test.ts',
     edits: [
       {
-        file: 'src/slave/serving/transactions/transaction.ts',
+        file: 'src/slave/serving/writes/transaction.ts',
         find: 'isLimit(reply)',
         replace: "reply.text.startsWith('LIMIT ')",
       },
@@ -101,7 +101,7 @@ export const work: readonly Bug[] = [
     name: 'undone-function-keeps-its-variables',
     rule: 'L9',
     leavesOut: "A function that is undone leaves its changes in its library's variables.",
-    test: 'test/slave/serving/requests/evaluation.test.ts',
+    test: 'test/slave/serving/guards/evaluation.test.ts',
     edits: [{ file: WRITE_SET, find: '    this.undoVariables();\n', replace: '' }],
   },
   {

@@ -286,7 +286,7 @@ export const writes: readonly Bug[] = [
     test: 'test/redis/keyspace/database-map.test.ts',
     edits: [
       {
-        file: 'src/slave/serving/requests/read-view.ts',
+        file: 'src/slave/serving/reads/read-view.ts',
         find: 'this.#isCommitted ? undefined : prepared.get(DATABASE_MAP_KEY);',
         replace: '!prepared.isEmpty ? undefined : prepared.get(DATABASE_MAP_KEY);',
       },

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 
 import { key, keyElsewhere, PAGES } from '../../../src/common/ids.ts';
 import { weightOf } from '../../../src/redis/keyspace/weight.ts';
-import { checkTallies } from '../../../src/slave/serving/eviction/eviction.ts';
+import { checkTallies } from '../../../src/slave/serving/writes/eviction.ts';
 import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
 
 /** A command that is run for `j` from 1 on, and by how much `used_memory` of Valkey rises for each such key. */

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import type { Key } from '../../../src/common/ids.ts';
 import { NO_CRASHES, type Work } from '../../../src/slave/quarantine/crash-record.ts';
-import { indexReportsOf } from '../../../src/slave/serving/search/reports.ts';
+import { indexReportsOf } from '../../../src/slave/serving/indexes/reports.ts';
 import { documents, SearchingSlave } from '../serving/search/searching-slave.ts';
 
 const CREATE = 'FT.CREATE i PREFIX 1 d: SCHEMA n NUMERIC';

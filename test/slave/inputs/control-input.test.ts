@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { epoch, partition } from '../../../src/common/ids.ts';
 import { slotOf } from '../../../src/common/slot.ts';
 import { instant } from '../../../src/common/time.ts';
-import { refusalOf } from '../../../src/slave/serving/requests/authority.ts';
+import { refusalOf } from '../../../src/slave/serving/guards/authority.ts';
 import {
   cluster,
   configuration,

@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { epoch, slaveId } from '../../../src/common/ids.ts';
 import { instant, type Stamp, stamp } from '../../../src/common/time.ts';
 import type { PeerMessage, PingItem } from '../../../src/slave/peers/messages.ts';
-import { mayReadHere } from '../../../src/slave/serving/requests/authority.ts';
+import { mayReadHere } from '../../../src/slave/serving/guards/authority.ts';
 import { leasesGiven } from '../../../src/slave/replication/leases.ts';
 import { clockOf, isAuthority } from '../../../src/slave/replication/replica.ts';
 import {

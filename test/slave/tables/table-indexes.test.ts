@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { WriteSet } from '../../../src/redis/keyspace/write-set.ts';
-import { indexReportsOf } from '../../../src/slave/serving/search/reports.ts';
+import { indexReportsOf } from '../../../src/slave/serving/indexes/reports.ts';
 import { documents, SearchingSlave } from '../serving/search/searching-slave.ts';
 
 const REFUSAL = /-ERR this version cannot parse .* \(Unknown function name 'old'\): drop the index/;

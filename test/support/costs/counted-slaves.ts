@@ -7,7 +7,7 @@ import { usersFrom } from '../../../src/redis/acl/users.ts';
 import { RequestParser } from '../../../src/redis/resp/request.ts';
 import { RespWriter } from '../../../src/redis/resp/writer.ts';
 import { decodePeer, encodePeer } from '../../../src/slave/peers/codec.ts';
-import { SlaveCommands } from '../../../src/slave/serving/commands/slave-commands.ts';
+import { SlaveCommands } from '../../../src/slave/serving/dispatch/slave-commands.ts';
 import { step } from '../../../src/slave/slave.ts';
 import { costOf } from '../../../src/slave/persistence/commit-watch.ts';
 import { DispatcherClient } from '../fakes/dispatcher-client.ts';

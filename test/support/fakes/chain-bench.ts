@@ -1,7 +1,7 @@
 /** A chain of three slaves on their benches: a is its head, b in the middle, c its tail. What they say goes a step at a time. */
 import type { Replication } from '../../../src/common/replication.ts';
 import { instant } from '../../../src/common/time.ts';
-import { mayReadHere } from '../../../src/slave/serving/requests/authority.ts';
+import { mayReadHere } from '../../../src/slave/serving/guards/authority.ts';
 import { cluster, configuration, P, SETTINGS, type SlaveBench } from './slave-bench.ts';
 
 export const CHAIN = { ...SETTINGS, replication: 'chain', replicas: 3 } as const;

@@ -1,5 +1,5 @@
 /** A slave's commands on a machine without sockets or disks, and one client of them. */
-import { SlaveCommands } from '../../../src/slave/serving/commands/slave-commands.ts';
+import { SlaveCommands } from '../../../src/slave/serving/dispatch/slave-commands.ts';
 import { encodeCommand } from '../../../src/redis/resp/writer.ts';
 import { after, type Instant, instant, stamp } from '../../../src/common/time.ts';
 import { DispatcherClient } from './dispatcher-client.ts';

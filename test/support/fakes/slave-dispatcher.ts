@@ -1,7 +1,7 @@
 /** A slave that owns the first partition alone, with its commands and a client, for conversations that need real tables. */
 import { instant, stamp } from '../../../src/common/time.ts';
 import type { DataHost } from '../../../src/slave/serving/commands/data-commands.ts';
-import { SlaveCommands } from '../../../src/slave/serving/commands/slave-commands.ts';
+import { SlaveCommands } from '../../../src/slave/serving/dispatch/slave-commands.ts';
 import { DispatcherClient } from './dispatcher-client.ts';
 import { dispatcherOptionsOf } from './dispatcher-options.ts';
 import { HandClock } from './hand-clock.ts';

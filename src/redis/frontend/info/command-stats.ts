@@ -5,7 +5,7 @@
  * but not the time for which a client is blocked. The commands of a transaction are counted as they are queued.
  *
  * For speed, the counters are arrays with one index ("place") per command. A slave's fast-path reads
- * (`slave/serving/fast-path/plain-reads.ts`) bypass the dispatcher, and so update the counters directly.
+ * (`slave/serving/commands/plain-reads.ts`) bypass the dispatcher, and so update the counters directly.
  */
 import { usersCodeOf } from '../../../common/text/error-codes.ts';
 import { checkCommand } from '../../commands/check.ts';

@@ -12,7 +12,7 @@ import { BrokenStore } from '../../../common/store/sealed.ts';
 import { logSpan } from '../../log/store-layout.ts';
 import { noteSalvaged } from '../../replication/table-damage.ts';
 import { recover } from '../../persistence/recovery.ts';
-import { beginGuarded } from '../../serving/requests/evaluation.ts';
+import { beginGuarded } from '../../serving/guards/evaluation.ts';
 import { type Config, init, replicasOf, type State } from '../../state.ts';
 import { interpreterFor } from '../interpreter.ts';
 import { indexCacheOf } from '../search/index-cache.ts';

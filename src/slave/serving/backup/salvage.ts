@@ -19,7 +19,7 @@ import { partOfEntry } from '../../../redis/keyspace/pages/whole-collection.ts';
 import { restOfName, type Span } from '../../log/store-layout.ts';
 import { decodeRecord, encodeRecord, isIntact, keyOfRecord } from '../../tables/record.ts';
 import type { Table } from '../../tables/tables.ts';
-import { storedPageAt } from '../reads/scan.ts';
+import { storedPageAt } from './backup-page.ts';
 import type { TableStore } from '../../../storage/table-store.ts';
 
 const ONE = { records: 1, bytes: 0 };

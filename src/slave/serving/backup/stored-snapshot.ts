@@ -10,11 +10,10 @@ import { ColdRanges, Misses } from '../../tables/cold-ranges.ts';
 import type { PinnedMemtables, StoreReads } from '../../tables/pinned-memtables.ts';
 import type { Table } from '../../tables/tables.ts';
 import { SnapshotCheck } from '../../tables/snapshot-check.ts';
-import { GONE, type StoredPart, type StoredPlace } from '../reads/scan.ts';
 import { lacksPages } from './collection-probe.ts';
 import { StoredDatabases } from './stored-databases.ts';
 import type { LongSnapshot, TableStore } from '../../../storage/table-store.ts';
-import { backupPageOf } from './backup-page.ts';
+import { backupPageOf, GONE, type StoredPart, type StoredPlace } from './backup-page.ts';
 
 /**
  * The reply if a read was interrupted, because it had to skip too many keys added since the snapshot. The backup client

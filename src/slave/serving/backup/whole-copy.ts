@@ -1,7 +1,8 @@
-/** Judges whether a slave's store can stand for the whole cluster in a dump. */
+/** Judges whether a slave's store can stand for the whole cluster in a dump, and how much a dump would save. */
 import { traits } from '../../../common/replication.ts';
 import type { Instant } from '../../../common/time.ts';
 import { hasMember } from '../../../common/view.ts';
+import type { KnownData } from '../../../redis/frontend/saving/change-count.ts';
 import { isConfirmed, isMember, isOpen } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
 
@@ -36,3 +37,11 @@ export function wasCurrent({ view, replicas }: Pick<State, 'view' | 'replicas'>,
     (one) => one !== undefined && hasAllWrites(one) && (at < one.authorityUntil || isConfirmed(one, at)),
   );
 }
+
+/** What a slave knows of the cluster's changes, for the `save` rules of its server. */
+export const knownDataOf = ({ host, view, config }: State): KnownData => ({
+  view,
+  libraries: config.scripts.libraries,
+  applied: host.appliedRecords + host.mergedWrites,
+  hasAll: view?.configurations.every((one) => hasMember(one, config.self)) !== false,
+});

@@ -13,7 +13,7 @@ import { type Sharding, slotOfKey } from '../../../common/slot.ts';
 import { NEEDS_GATEWAY } from '../../../redis/search/errors.ts';
 import { needsDocuments } from '../../../redis/search/steps.ts';
 import { CLUSTERDOWN } from '../../replication/history.ts';
-import { isOfRing } from '../search/indexing.ts';
+import { isOfRing } from '../indexes/indexing.ts';
 import type { Stamp } from '../../../common/time.ts';
 import { type Client, whenIdle } from '../links/client.ts';
 import type { ScriptMessages } from '../notifications/script-messages.ts';

@@ -8,7 +8,7 @@ import { ANYWHERE } from '../../../redis/frontend/scripting/calls.ts';
 import { CommandError } from '../../../redis/keyspace/command-error.ts';
 import { CLUSTERDOWN } from '../../replication/history.ts';
 import type { State } from '../../state.ts';
-import { movedToOwner } from '../requests/authority.ts';
+import { movedToOwner } from '../guards/authority.ts';
 import type { KeyLocation } from '../../request.ts';
 
 export function writeRefusalOf(

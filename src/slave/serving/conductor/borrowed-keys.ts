@@ -22,7 +22,7 @@ import { malformed } from '../../../redis/rounds/batches.ts';
 import { isFlushed, originOf } from '../../../redis/rounds/databases.ts';
 import { CONDUCTING } from '../../../redis/rounds/records.ts';
 import type { Counted, List, Order } from '../../../redis/rounds/steps.ts';
-import { committedOf } from '../reads/scan.ts';
+import { committedOf } from '../scans/scan.ts';
 import type { RoundContext } from './round-context.ts';
 import { type Borrowed, MISSING } from './borrowed.ts';
 import { Setback } from './owners.ts';

@@ -25,7 +25,7 @@ import { isOpen } from '../../replication/replica.ts';
 import { partitionWrite } from '../../request.ts';
 import type { State } from '../../state.ts';
 import type { DataCommands, DataHost } from '../commands/data-commands.ts';
-import { numberIn } from '../commands/greeting.ts';
+import { numberIn } from '../links/greeting.ts';
 import { Client, nobody } from '../links/client.ts';
 import { type Attempt, attempt, NOTHING_DONE } from './attempt.ts';
 import { admit, answerOf, isLogged, writeDecision } from './decision.ts';

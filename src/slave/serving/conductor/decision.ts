@@ -16,8 +16,8 @@ import {
 } from '../../../redis/rounds/records.ts';
 import { timeNow } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
-import { unlessDamaged } from '../requests/damage-replies.ts';
-import { PartitionReadView } from '../requests/read-view.ts';
+import { unlessDamaged } from '../guards/damage-replies.ts';
+import { PartitionReadView } from '../reads/read-view.ts';
 import type { Attempt } from './attempt.ts';
 import type { TakenBatch } from './jobs.ts';
 import type { Ledger, Round } from './owners.ts';

@@ -19,7 +19,7 @@ import {
 } from '../../../redis/rounds/batches.ts';
 import type { State } from '../../state.ts';
 import type { Client } from '../links/client.ts';
-import { spelledOut } from '../transactions/transactions.ts';
+import { spelledOut } from '../commands/transactions.ts';
 import type { BatchName, Recalls } from './recalls.ts';
 
 export type UserNamed = (name: string) => Client['connection']['user'];

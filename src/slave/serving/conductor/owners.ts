@@ -17,7 +17,7 @@ import { ownerOf } from '../../../common/view.ts';
 import { roundName } from '../../../redis/rounds/records.ts';
 import type { Order, Outcome, PlacedOutcome, RoundMessage, Step } from '../../../redis/rounds/steps.ts';
 import type { State } from '../../state.ts';
-import { patienceMsOf } from '../rounds/patience.ts';
+import { patienceMsOf } from '../rounds/participant.ts';
 import type { RoundMeter } from './round-meter.ts';
 
 export interface OwnersDeps {

@@ -14,7 +14,7 @@ import type { LinkLane, LinkOrder, Ordered } from './link-order.ts';
 import { LinkScripts } from './link-scripts.ts';
 import { type Line, PendingCommands } from './pending.ts';
 import type { Request } from '../../request.ts';
-import { Watches } from '../transactions/watches.ts';
+import { Watches } from './watches.ts';
 import type { CommandNames } from '../../../redis/commands/command-names.ts';
 import type { Sharding } from '../../../common/slot.ts';
 

@@ -15,7 +15,7 @@ import { unlessBroken } from '../../replication/table-damage.ts';
 import { clockOf, isCaughtUp, isOpen, type Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
 import { prefetchRecord } from '../../tables/tables.ts';
-import { PartitionReadView } from '../requests/read-view.ts';
+import { PartitionReadView } from '../reads/read-view.ts';
 import { runInPart } from '../reads/long-replies.ts';
 import type { ReadingCommand } from './cold-keys.ts';
 import type { Prefetch } from '../../../storage/table-store.ts';

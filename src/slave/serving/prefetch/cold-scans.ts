@@ -11,8 +11,8 @@ import { partitionIn } from '../../../redis/resp/parse/partition-args.ts';
 import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
 import { databaseSpan, placeInTable } from '../../log/store-layout.ts';
 import type { State } from '../../state.ts';
-import { cursorPageIn, keysPageIn, pageIn } from '../commands/whole-partitions.ts';
-import { before, type KeysPage, limitOfPage, type Page, placeOf } from '../reads/scan.ts';
+import { cursorPageIn, keysPageIn, pageIn } from '../scans/whole-partitions.ts';
+import { before, type KeysPage, limitOfPage, type Page, placeOf } from '../scans/scan.ts';
 import { carriedOf } from './cold-keys.ts';
 import type { Prefetch } from '../../../storage/table-store.ts';
 

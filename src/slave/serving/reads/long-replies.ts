@@ -22,10 +22,10 @@ import { Failure, type Reply, Simple } from '../../../common/reply.ts';
 import type { Instant } from '../../../common/time.ts';
 import type { ListPart } from '../../../redis/frontend/session/reply-assembly.ts';
 import type { State } from '../../state.ts';
-import { unlessDamaged } from '../requests/damage-replies.ts';
-import { evaluate } from '../requests/evaluation.ts';
+import { unlessDamaged } from '../guards/damage-replies.ts';
+import { evaluate } from '../guards/evaluation.ts';
 import type { ReadCommand } from '../../request.ts';
-import type { PartitionReadView } from '../requests/read-view.ts';
+import type { PartitionReadView } from './read-view.ts';
 
 /**
  * The maximum number of open replies, each of which pins space in the store. Further replies are read whole, as in a

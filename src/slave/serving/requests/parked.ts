@@ -3,7 +3,7 @@
  *
  *     held back      while a learner catches up, a leadership transfer begins, or too much is on its way to the followers
  *     cooldown       after a slice of slow commands (`scripting/cooldown.ts`), and in the pauses of a long script
- *     no room        until more is evicted (`serving/eviction/eviction.ts`)
+ *     no room        until more is evicted (`serving/writes/eviction.ts`)
  *     not yet sure   until other servers confirm that this slave may still answer requests (`authority.ts`)
  *
  * A parked request has had no effect, so on timeout it gets a definite error (W2).

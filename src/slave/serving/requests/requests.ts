@@ -16,8 +16,8 @@ import { refusalIn } from '../../../common/fault.ts';
 import { invariant } from '../../../common/invariant.ts';
 import { Failure, NO_LIST, OK, type Reply } from '../../../common/reply.ts';
 import type { Instant } from '../../../common/time.ts';
-import { evictionFor } from '../eviction/eviction.ts';
-import { countLookups, lookupsFor } from '../eviction/owners-uses.ts';
+import { evictionFor } from '../writes/eviction.ts';
+import { countLookups, lookupsFor } from '../reads/owners-uses.ts';
 import { weightOf } from '../../../redis/resp/writer.ts';
 import { isHeldBack, isOnlyThrottled } from '../../migration/sender.ts';
 import { isFull, TRYAGAIN } from '../../replication/history.ts';
@@ -35,10 +35,10 @@ import {
   mayReadHere,
   redirect,
   refusalOf,
-} from './authority.ts';
+} from '../guards/authority.ts';
 import { readCommitted, readHere, readingOf } from '../reads/committed-reads.ts';
 import { noteBroken } from '../../replication/table-damage.ts';
-import { refusalForDamage, unlessDamaged } from './damage-replies.ts';
+import { refusalForDamage, unlessDamaged } from '../guards/damage-replies.ts';
 import { answerWhenCommitted } from './committed-replies.ts';
 import {
   areGatewaysHeard,
@@ -48,9 +48,9 @@ import {
   hasLeft,
   serveReady,
   wakePostponed,
-} from '../blocking/serving.ts';
-import { claimMetBy, onArrival } from '../blocking/waking.ts';
-import { duringMove, evaluate } from './evaluation.ts';
+} from './serving-waiters.ts';
+import { claimMetBy, onArrival } from './waking.ts';
+import { duringMove, evaluate } from '../guards/evaluation.ts';
 import { judge } from '../writes/known-writes.ts';
 import { isLong, announceParts, runInPart } from '../reads/long-replies.ts';
 import { awaitLock, queuesBehindLock, refuseBehind, resumeUnlocked, takeUnclaimed } from './lock-waits.ts';

@@ -10,7 +10,7 @@ import { SEAL, SEAL_KEY, type SealRecord } from '../../../redis/rounds/records.t
 import { sealOf } from '../../replication/locks.ts';
 import type { Replica } from '../../replication/replica.ts';
 import { waitersOf } from '../../replication/role.ts';
-import { flushAllBut, keptInRing } from '../commands/flush.ts';
+import { flushAllBut, keptInRing } from '../writes/flush.ts';
 
 /** Whether the seal gives its partition a new table. It then takes two calls of `finishSeal`. */
 export const replacesTable = ({ effects }: SealRecord): boolean => effects[0]?.key === FLUSH_KEY;

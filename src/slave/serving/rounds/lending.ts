@@ -21,12 +21,12 @@ import { type Entry, WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { crossSlot } from '../../../redis/resp/errors.ts';
 import { commandOfPiece } from '../../../redis/rounds/batches.ts';
 import type { DryRun, Lend, Lent, Loan, PageLoan, Usage } from '../../../redis/rounds/steps.ts';
-import { usesOf } from '../eviction/owners-uses.ts';
-import { committedOf } from '../reads/scan.ts';
-import { enter, leave } from '../requests/evaluation.ts';
+import { usesOf } from '../reads/owners-uses.ts';
+import { committedOf } from '../scans/scan.ts';
+import { enter, leave } from '../guards/evaluation.ts';
 import { fingerprintOf } from '../../quarantine/fingerprints.ts';
-import type { Transactions } from '../transactions/transactions.ts';
-import { PartitionReadView } from '../requests/read-view.ts';
+import type { Transactions } from '../commands/transactions.ts';
+import { PartitionReadView } from '../reads/read-view.ts';
 import type { Doing } from './doing.ts';
 import { stepViewOf } from './step-view.ts';
 

@@ -16,6 +16,7 @@ import { ownerOf } from '../../../common/view.ts';
 import type { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { CONDUCTING, type SealRecord } from '../../../redis/rounds/records.ts';
 import type { Outcome, PlacedOutcome, RoundMessage, Step } from '../../../redis/rounds/steps.ts';
+import type { Lock } from '../../log/seal.ts';
 import { Hold } from '../../owner-state/hold.ts';
 import { loggedLockOf, sealOf } from '../../replication/locks.ts';
 import { isOpen, type Replica } from '../../replication/replica.ts';
@@ -23,12 +24,10 @@ import { type ClientCommand, partitionWrite } from '../../request.ts';
 import { replicasOf, type State } from '../../state.ts';
 import type { DataCommands, DataHost } from '../commands/data-commands.ts';
 import { Client, nobody } from '../links/client.ts';
-import type { Transactions } from '../transactions/transactions.ts';
+import type { Transactions } from '../commands/transactions.ts';
 import { finishSeal, replacesTable } from './finishing.ts';
 import type { Doing } from './doing.ts';
 import { holdingStepOf, STEP, type Stepping } from './holding-steps.ts';
-import { patienceMsOf } from './patience.ts';
-import { SealAges } from './seal-ages.ts';
 import { seal, stage } from './sealing.ts';
 
 export interface ParticipantDeps {
@@ -244,3 +243,34 @@ function writingRunOf(stepping: Stepping, write: (doing: Doing) => Outcome): Cli
     },
   };
 }
+
+/** A younger seal is a normal part of a round, or of a failover. */
+const OLD_MS = 1_000;
+
+/** Tells operators of seals that last. A seal's age counts from when its present owner has first noticed it. */
+class SealAges {
+  readonly #noticedAt = new WeakMap<Lock, Instant>();
+
+  notice(replicas: readonly Replica[], now: Instant): void {
+    for (const seal of sealsIn(replicas)) if (!this.#noticedAt.has(seal)) this.#noticedAt.set(seal, now);
+  }
+
+  usageOf(state: State, now: Instant): SealUsage {
+    const open = replicasOf(state).filter(isOpen);
+    const ages = sealsIn(open).map((seal) => Math.floor(now - (this.#noticedAt.get(seal) ?? now)));
+    const old = ages.filter((ms) => ms >= OLD_MS);
+    return { partitions: open.length, old: old.length, oldestMs: Math.max(0, ...old) };
+  }
+}
+
+const sealsIn = (replicas: readonly Replica[]): readonly Lock[] =>
+  replicas.flatMap((one) => loggedLockOf(one) ?? []);
+
+const PATIENCE_MS_MAX = 8_000;
+
+/**
+ * How long the conductor and the owners wait for each other (protocol, Y3 and Y6). Giving a round up loses all its work.
+ * So a silent peer is awaited for as long as the round has lasted, and at least for `usualMs`.
+ */
+export const patienceMsOf = (roundMs: number, usualMs: number): number =>
+  Math.min(PATIENCE_MS_MAX, Math.max(roundMs, usualMs));

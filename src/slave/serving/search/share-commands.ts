@@ -2,16 +2,19 @@
  * `PIAZZA SEARCHPART`: answers a gateway for those of the wanted partitions that this slave owns and has indexed, and
  * says which they are (protocol, Q22). Ownership is checked before and after the snapshot is taken (P4).
  */
-import type { Partition } from '../../../common/ids.ts';
+import { isHidden, type Key, nameOf, type Partition } from '../../../common/ids.ts';
+import { noteProgress } from '../../../common/progress.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { type Sharding, slotsOf } from '../../../common/slot.ts';
 import type { Instant } from '../../../common/time.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { decoded, encoded } from '../../../common/wire/layout.ts';
 import type { Read } from '../../../redis/keyspace/data.ts';
+import { isSwap } from '../../../redis/keyspace/database-map.ts';
 import { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { keptArgs } from '../../../redis/resp/kept-args.ts';
 import type { Ticket } from '../../../redis/resp/reply-queue.ts';
+import { SEAL_KEY } from '../../../redis/rounds/records.ts';
 import type { Call } from '../../../redis/search/commands/call.ts';
 import { beginShare, resumeShare } from '../../../redis/search/commands/shares.ts';
 import {
@@ -23,18 +26,18 @@ import {
   type ShareStep,
 } from '../../../redis/search/ring/messages.ts';
 import { SEARCH_SETTINGS_PRESET } from '../../../redis/search/settings.ts';
+import { EffectReader, type Entry } from '../../log/entry.ts';
 import type { Replica } from '../../replication/replica.ts';
 import { unlessBroken } from '../../replication/table-damage.ts';
 import type { DataCommands, DataHost } from '../commands/data-commands.ts';
 import type { Conductor } from '../conductor/conductor.ts';
 import { Client, nobody } from '../links/client.ts';
 import { ownersTime, readHere } from '../reads/committed-reads.ts';
-import { isConfirmedOwner, isOwnerNow } from '../requests/authority.ts';
-import { refusalForDamage } from '../requests/damage-replies.ts';
+import { isConfirmedOwner, isOwnerNow } from '../guards/authority.ts';
+import { refusalForDamage } from '../guards/damage-replies.ts';
 import type { ReadCommand } from '../../request.ts';
 import { replicasAmong, type State } from '../../state.ts';
-import { isTouchedByRounds } from './round-writes.ts';
-import { ringIndexesOf } from './indexing.ts';
+import { ringIndexesOf } from '../indexes/indexing.ts';
 import { type Covering, ShareHost } from './share-host.ts';
 
 type Outcome = ShareStep | Failure;
@@ -267,3 +270,32 @@ const readOf = (
   args: [RESUME],
   run: { kind: 'read', read: ((_, writeSet: WriteSet) => read(writeSet)) as Read }, // A read gets a write set too.
 });
+
+/** If more of a partition's log would have to be searched, its documents count as changed. */
+const SEARCHED_BYTES_MAX = 16 << 20;
+
+/**
+ * Whether rounds may have changed an index's documents since a share has taken its snapshot (protocol, Y9): whether a
+ * key with one of the prefixes is in the committed seal, or in an entry behind `seq` that may finish a round.
+ * A round whose seal is not committed is not decided, so no share has seen it.
+ */
+function isTouchedByRounds(replica: Replica, seq: number, prefixes: readonly string[]): boolean {
+  const { table, log, committed } = replica;
+  const isCovered = (key: Key): boolean => {
+    noteProgress();
+    return isHidden(key) ? isSwap({ key }) : prefixes.some((prefix) => nameOf(key).startsWith(prefix));
+  };
+  if (seq > committed || table.rounds?.former !== undefined) return true;
+  if (table.rounds?.seal?.record.effects.some(({ key }) => isCovered(key)) === true) return true;
+  for (let next = seq + 1, bytes = 0; next <= committed; next += 1) {
+    const entry = log.entryAt(next);
+    if (entry === undefined || (bytes += entry.length) > SEARCHED_BYTES_MAX) return true;
+    if (hasKey(entry, (key) => key === SEAL_KEY) && hasKey(entry, isCovered)) return true;
+  }
+  return false;
+}
+
+function hasKey(entry: Entry, isWanted: (key: Key) => boolean): boolean {
+  for (const effect = new EffectReader(entry); effect.next();) if (isWanted(effect.key)) return true;
+  return false;
+}

@@ -13,11 +13,11 @@ import type { IndexManager } from '../../../redis/search/index/index-manager.ts'
 import type { PartitionScope } from '../../../redis/search/index/snapshot-builder.ts';
 import type { Catalog } from '../../../redis/search/ring/messages.ts';
 import { noteBroken } from '../../replication/table-damage.ts';
-import { NO_KEYS } from '../requests/read-view.ts';
+import { NO_KEYS } from '../reads/read-view.ts';
 import type { State } from '../../state.ts';
 import { freezeTable } from '../../tables/frozen-table.ts';
 import { lookup, type Table } from '../../tables/tables.ts';
-import { searchStateOf } from './index-source.ts';
+import { searchStateOf } from '../indexes/index-source.ts';
 import { RingFinder } from '../../search/ring/ring-finder.ts';
 
 /** A partition that a share covers. What has expired there by `now` is left out. */

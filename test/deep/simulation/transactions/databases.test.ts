@@ -3,8 +3,8 @@ import { expect } from 'chai';
 
 import { below, prng } from '../../../../src/common/util/prng.ts';
 import { ownOf } from '../../../../src/slave/own-and-previous.ts';
-import { byMap, sumOfCounts } from '../../../../src/slave/serving/reads/mapped-counts.ts';
-import { countIn } from '../../../../src/slave/serving/reads/scan.ts';
+import { byMap, sumOfCounts } from '../../../../src/slave/serving/scans/mapped-counts.ts';
+import { countIn } from '../../../../src/slave/serving/scans/scan.ts';
 import { strike } from '../../../simulation/faults.ts';
 import { ask, Clients, type Command, errorIn, multi } from '../../../simulation/transactions/clients.ts';
 import { Ring } from '../../../simulation/transactions/ring.ts';

@@ -15,7 +15,7 @@ import { stamp } from '../../../../src/common/time.ts';
 import { timeOf } from '../../../../src/redis/keyspace/time.ts';
 import { dataKey, expiryKey } from '../../../../src/slave/log/store-layout.ts';
 import { StoredSnapshot } from '../../../../src/slave/serving/backup/stored-snapshot.ts';
-import { GONE } from '../../../../src/slave/serving/reads/scan.ts';
+import { GONE } from '../../../../src/slave/serving/backup/backup-page.ts';
 import type { Effect } from '../../../../src/redis/keyspace/write-set.ts';
 import { ReadCache } from '../../../../src/slave/tables/read-cache.ts';
 import { Checkpoint } from '../../../../src/slave/tables/checkpoint.ts';

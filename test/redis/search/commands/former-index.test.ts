@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { indexReportsOf } from '../../../../src/slave/serving/search/reports.ts';
+import { indexReportsOf } from '../../../../src/slave/serving/indexes/reports.ts';
 import { SearchingSlave } from '../../../slave/serving/search/searching-slave.ts';
 
 const COUNT = 'FT.SEARCH i * LIMIT 0 0';

@@ -1,7 +1,7 @@
 /** No search answers without a document that is too large for its index. */
 import { expect } from 'chai';
 
-import { indexReportsOf } from '../../../../src/slave/serving/search/reports.ts';
+import { indexReportsOf } from '../../../../src/slave/serving/indexes/reports.ts';
 import { SearchingSlave } from '../../../slave/serving/search/searching-slave.ts';
 
 const FIELDS = Array.from({ length: 100 }, (_, n) => `t AS t${n} TEXT`).join(' ');

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { instant } from '../../../../src/common/time.ts';
-import { mayReadHere } from '../../../../src/slave/serving/requests/authority.ts';
+import { mayReadHere } from '../../../../src/slave/serving/guards/authority.ts';
 import { renewLeases, threeSlaves } from '../../../support/fakes/chain-bench.ts';
 import { exchange, K1, P } from '../../../support/fakes/slave-bench.ts';
 

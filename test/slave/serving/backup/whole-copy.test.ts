@@ -1,9 +1,11 @@
-/** Which slaves' stores can stand for the cluster in a last dump. */
+/** Which slaves' stores can stand for the cluster in a last dump, and how changes are counted. */
 import { expect } from 'chai';
 
 import { instant } from '../../../../src/common/time.ts';
 import { viewOf } from '../../../../src/common/view.ts';
-import { wasCurrent, wholeCopyOf } from '../../../../src/slave/serving/backup/whole-copy.ts';
+import { ChangeCount } from '../../../../src/redis/frontend/saving/change-count.ts';
+import { knownDataOf, wasCurrent, wholeCopyOf } from '../../../../src/slave/serving/backup/whole-copy.ts';
+import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
 import {
   cluster,
   configuration,
@@ -12,6 +14,7 @@ import {
   SlaveBench,
   wireView,
 } from '../../../support/fakes/slave-bench.ts';
+import { SlaveDispatcher } from '../../../support/fakes/slave-dispatcher.ts';
 
 function holdersWith(settings: Partial<typeof SETTINGS>): readonly string[] {
   const view = viewOf('cluster', wireView(configuration(1, 'ab'), { ...SETTINGS, ...settings }));
@@ -45,4 +48,27 @@ describe('a store that is sure to be current', () => {
     expect(currentAfterSilenceOf('nobody')).to.equal('abc');
     expect(currentAfterSilenceOf('c')).to.equal('');
   });
+});
+
+// What writes add to `rdb_changes_since_last_save`. The figures are those of Valkey 9.1.
+describe('the count of changes', () => {
+  function changesBy(blocking: string | undefined, ...lines: readonly string[]): number {
+    const dispatcher = new SlaveDispatcher();
+    const count = new ChangeCount();
+    if (blocking !== undefined)
+      new DispatcherClient(dispatcher.commands.dispatcher, { id: 99 }).say(blocking);
+    dispatcher.say('PING');
+    const before = count.of(knownDataOf(dispatcher.bench.state));
+    dispatcher.say(...lines);
+    return count.of(knownDataOf(dispatcher.bench.state)) - before;
+  }
+
+  it('has each write of a pipeline to one key', () => {
+    expect(changesBy(undefined, 'INCR a', 'INCR a', 'INCR a', 'DEL none')).to.equal(3);
+  });
+
+  for (const blocking of ['BLPOP a 0', 'BLMOVE a b LEFT LEFT 0'])
+    it(`has a push, and the ${blocking} that it serves`, () => {
+      expect(changesBy(blocking, 'LPUSH a x')).to.equal(2);
+    });
 });

@@ -1,5 +1,5 @@
 /** Lets a slave work until it is idle. */
-import type { SlaveCommands } from '../../../../src/slave/serving/commands/slave-commands.ts';
+import type { SlaveCommands } from '../../../../src/slave/serving/dispatch/slave-commands.ts';
 import type { SlaveBench } from '../../../support/fakes/slave-bench.ts';
 
 /** Until there is nothing more to do: turns end, the disk writes, replies and news arrive. */

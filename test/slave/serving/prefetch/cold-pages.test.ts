@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { slotOf } from '../../../../src/common/slot.ts';
 import { encodeCommand } from '../../../../src/redis/resp/writer.ts';
 import { SERVER } from '../../../../src/redis/acl/user.ts';
-import { PlainWrites } from '../../../../src/slave/serving/fast-path/plain-writes.ts';
+import { PlainWrites } from '../../../../src/slave/serving/commands/plain-writes.ts';
 import { prefetchCounts } from '../../../../src/slave/serving/prefetch/cold-counts.ts';
 import { readingCommandOf, readsReplaced } from '../../../../src/slave/serving/prefetch/cold-keys.ts';
 import { prefetchPages } from '../../../../src/slave/serving/prefetch/cold-pages.ts';

@@ -7,7 +7,7 @@ import { slotOf } from '../../../../src/common/slot.ts';
 import { instant, stamp } from '../../../../src/common/time.ts';
 import { commandOf, runOf } from '../../../../src/redis/commands/registry.ts';
 import { takesPages } from '../../../../src/slave/persistence/page-budget.ts';
-import { movedToOwner, refusalOf } from '../../../../src/slave/serving/requests/authority.ts';
+import { movedToOwner, refusalOf } from '../../../../src/slave/serving/guards/authority.ts';
 import { readCommitted } from '../../../../src/slave/serving/reads/committed-reads.ts';
 import { effectsOf } from '../../../../src/slave/log/entry.ts';
 import {

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { below, prng } from '../../../../../src/common/util/prng.ts';
-import { indexReportsOf } from '../../../../../src/slave/serving/search/reports.ts';
+import { indexReportsOf } from '../../../../../src/slave/serving/indexes/reports.ts';
 import { documents, SearchingSlave } from '../../../../slave/serving/search/searching-slave.ts';
 
 const CREATE = 'FT.CREATE i PREFIX 1 d: SCHEMA n NUMERIC';
