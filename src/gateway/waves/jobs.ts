@@ -65,10 +65,15 @@ function partitionedOf(works: readonly Work[], sharding: Sharding): (readonly Pl
   return placed.every((some) => some.every(isPartitioned)) ? placed : undefined;
 }
 
+const wholeCommandsOf = ({ form, commands }: Work): readonly PlacedCommand[] =>
+  form === 'plain' ? NO_COMMANDS : commands.map(whole);
+
+const formOf = (first: Work | undefined, isPlain: boolean): Job['form'] =>
+  first?.form === 'cut' ? 'cut' : isPlain ? 'plain' : 'tangled';
+
 export function draftOf(works: readonly Work[], sharding: Sharding, hasStrayed: boolean): Drafted {
   const partitioned = hasStrayed ? undefined : partitionedOf(works, sharding);
-  const placed =
-    partitioned ?? works.map(({ form, commands }) => (form === 'plain' ? NO_COMMANDS : commands.map(whole)));
+  const placed = partitioned ?? works.map(wholeCommandsOf);
   const pieces: Piece[] = [];
   const units: Unit[] = [];
   const scripts: NamedText[] = [];
@@ -86,10 +91,9 @@ export function draftOf(works: readonly Work[], sharding: Sharding, hasStrayed: 
     if (work.scripts.length > 0) addAll(scripts, work.scripts);
   }
   const [first] = works;
-  const form = first?.form === 'cut' ? 'cut' : partitioned === undefined ? 'tangled' : 'plain';
   return {
     job: {
-      form,
+      form: formOf(first, partitioned !== undefined),
       isRead: works.every(({ isRead }) => isRead),
       isTraced: works.some(isTraced),
       name: first?.name,
