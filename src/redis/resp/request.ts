@@ -204,6 +204,15 @@ export class RequestParser {
     return this.#missing === 0 && this.#window.length === 0 && !this.#broken;
   }
 
+  /** The commands that `next` would return, up to the first invalid input. They stay here. */
+  *peek(): Iterable<WireRequest> {
+    if (this.#isSkipping) return;
+    const { data, start, end } = this.#window;
+    const copy = new RequestParser(this.limits);
+    copy.push(data.subarray(start, end));
+    for (let parsed = copy.next(); parsed?.kind === 'request'; parsed = copy.next()) yield parsed.request;
+  }
+
   push(chunk: Buffer): void {
     if (!this.#broken) this.#window.push(chunk, this.#expected);
   }

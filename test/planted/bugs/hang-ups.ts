@@ -90,6 +90,15 @@ export const hangUps: readonly Bug[] = [
     ],
   },
   {
+    name: 'unread-newcomer-never-gives-up',
+    rule: 'E13',
+    leavesOut: 'A new client with a large write gives up behind a departed one, and the write runs.',
+    test: 'test/redis/frontend/connections/input-end.test.ts',
+    edits: [
+      { file: 'src/redis/frontend/connections/input-end.ts', find: 'client.lookForEnd();', replace: '' },
+    ],
+  },
+  {
     name: 'any-hang-up-in-a-long-turn-gives-up',
     rule: 'E13',
     leavesOut: 'A busy gateway drops the write of a client that has sent and closed.',

@@ -93,8 +93,8 @@ export const longRounds: readonly Bug[] = [
     edits: [
       {
         file: 'src/redis/frontend/connections/input-end.ts',
-        find: "if (!this.#client.wantsReply || this.#isMutedAhead) return 'no';",
-        replace: '',
+        find: '  return wantsReply;\n',
+        replace: '  return true;\n',
       },
     ],
   },

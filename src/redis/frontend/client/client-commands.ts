@@ -1,4 +1,5 @@
 /** The CLIENT command: configures the caller's connection, and lists or controls other connections. */
+import { mutedBy } from '../connections/input-end.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
 import { killClients } from './client-kill.ts';
@@ -99,10 +100,9 @@ function setInfo(args: readonly Buffer[], session: Session): Reply {
 
 /** `CLIENT REPLY ON | OFF | SKIP`: OFF and SKIP are not answered themselves. */
 function setReplies([, , arg = EMPTY]: readonly Buffer[], session: Session): Reply {
-  if (isKeyword(arg, 'on')) session.muted = 0;
-  else if (isKeyword(arg, 'off')) session.muted = Infinity;
-  else if (isKeyword(arg, 'skip')) session.muted = Math.max(session.muted, 2);
-  else return syntaxError;
+  const muted = mutedBy(arg, session.muted);
+  if (muted === undefined) return syntaxError;
+  session.muted = muted;
   return OK;
 }
 

@@ -17,6 +17,7 @@ import { SIGN } from '../../resp/scanner.ts';
 import type { PolledClient } from '../../resp/suspension/hang-up.ts';
 import { SuspendedCommand } from '../../resp/suspension/suspended-command.ts';
 import type { Departures } from './departures.ts';
+import type { QueryBuffer } from './query-buffer.ts';
 
 /**
  * The wait without progress after which a hang-up means giving up. A failover after a hang takes longer, and so do
@@ -37,9 +38,12 @@ interface Client extends PolledClient {
   readonly isBlocked: boolean;
   readonly inputBytes: number;
   readonly user: object | undefined;
-  /** False if the client wants no reply to its last command. It then waits for nothing, and so never gives up. */
+  /** Whether the client wants a reply to its last dispatched command, and to how many of the next it wants none. */
   readonly wantsReply: boolean;
+  readonly muted: number;
   giveUp(): void;
+  /** Notes the end of the input now, if `isOverUnread`. */
+  lookForEnd(): void;
 }
 
 interface Socket {
@@ -55,16 +59,16 @@ export class InputEnd {
   /** Whether the client has ended its side of the connection. */
   isOver = false;
   readonly #client: Client;
+  readonly #input: QueryBuffer;
   readonly #socket: Socket;
   readonly #deps: InputEndDeps;
   #progressAt = LONG_AGO;
   #idleMsAtProgress = 0;
   /** Whether the connection has had no command but its login, and there were departures whenever input has come. */
   #mayWait = true;
-  /** Whether the commands that wait for departures end with one that wants no reply. */
-  #isMutedAhead = false;
 
-  constructor(client: Client, socket: Socket, deps: InputEndDeps) {
+  constructor(client: Client, input: QueryBuffer, socket: Socket, deps: InputEndDeps) {
+    this.#input = input;
     this.#client = client;
     this.#socket = socket;
     this.#deps = deps;
@@ -94,11 +98,11 @@ export class InputEnd {
     this.#mayWait = false;
     const command = new SuspendedCommand(client);
     const resume = (): void => {
-      this.#isMutedAhead = false;
+      // The socket of a client with much input was not read meanwhile.
+      client.lookForEnd();
       command.resume();
     };
     const waits = !isServer && this.#deps.departures.holds(client, resume);
-    this.#isMutedAhead = waits && endsMuted(batch);
     if (waits) command.suspend();
     return waits;
   }
@@ -108,7 +112,8 @@ export class InputEnd {
     if (this.isOver) return;
     this.isOver = true;
     const client = this.#client;
-    const verdict = this.#verdict();
+    const byTime = this.#verdict();
+    const verdict = byTime !== 'no' && awaitsReply(client, this.#input) ? byTime : 'no';
     const hasGivenUp = verdict === 'yes';
     if (verdict !== 'no') client.giveUp();
     if (!hasGivenUp && this.#holdsOthers(isStalled)) this.#deps.departures.add(client);
@@ -116,10 +121,9 @@ export class InputEnd {
     else if (!isStalled || client.isClosing || hasGivenUp) client.closeAfterReplies();
   }
 
-  /** Whether the client that has hung up has given up. A thread that was busy meanwhile must ask the system. */
+  /** Whether the client has waited before it hung up. A thread that was busy meanwhile must ask the system. */
   #verdict(): 'yes' | 'no' | 'perhaps' {
     const { clock } = this.#deps;
-    if (!this.#client.wantsReply || this.#isMutedAhead) return 'no';
     const isLate = clock.now() - this.#progressAt >= GIVEN_UP_MS;
     if (isLate && clock.idleMs() - this.#idleMsAtProgress >= IDLE_MS_MIN) return 'yes';
     const silenceMs = this.#silenceMs();
@@ -135,8 +139,7 @@ export class InputEnd {
 
   /** Whether the client has given up, although the end of its input has not been read yet. */
   get isOverUnread(): boolean {
-    const { pending, wantsReply } = this.#client;
-    return !this.isOver && pending > 0 && wantsReply && (this.#silenceMs() ?? 0) >= GIVEN_UP_MS;
+    return !this.isOver && (this.#silenceMs() ?? 0) >= GIVEN_UP_MS && awaitsReply(this.#client, this.#input);
   }
 
   /** Whether a new connection could overtake the client's commands. One that has not logged in delays nobody. */
@@ -151,15 +154,25 @@ export class InputEnd {
   }
 }
 
-/** Whether `CLIENT REPLY` among these commands leaves the last one without a reply. */
-function endsMuted(batch: readonly Request[]): boolean {
-  const modes = batch.map(({ args: [name = EMPTY, subcommand = EMPTY, mode = EMPTY] }) =>
-    isKeyword(name, 'client') && isKeyword(subcommand, 'reply')
-      ? mode.toString('latin1').toLowerCase()
-      : undefined,
-  );
-  const lasting = modes.findLast((mode) => mode === 'on' || mode === 'off');
-  return lasting === 'off' || (modes.at(-1) !== 'on' && modes.slice(-2).includes('skip'));
+/** Whether the client wants a reply to the last command that has arrived. If not, it never gives up. */
+function awaitsReply(client: Client, input: QueryBuffer): boolean {
+  let { wantsReply, muted } = client;
+  for (const { args } of input.peek()) {
+    const [name = EMPTY, subcommand = EMPTY, mode = EMPTY] = args;
+    if (isKeyword(name, 'reset')) muted = 0;
+    else if (isKeyword(name, 'client') && isKeyword(subcommand, 'reply'))
+      muted = mutedBy(mode, muted) ?? muted;
+    wantsReply = muted === 0;
+    if (!wantsReply) muted -= 1;
+  }
+  return wantsReply;
+}
+
+/** How many commands get no reply from `CLIENT REPLY mode` on, counting itself. Undefined for an unknown mode. */
+export function mutedBy(mode: Buffer, before: number): number | undefined {
+  if (isKeyword(mode, 'on')) return 0;
+  if (isKeyword(mode, 'off')) return Infinity;
+  return isKeyword(mode, 'skip') ? Math.max(before, 2) : undefined;
 }
 
 /** Whether the reply, decoded or raw, says that the cluster has failed to run the command. */

@@ -77,6 +77,12 @@ export class QueryBuffer {
     this.#isRead = false;
   }
 
+  /** The complete commands that are here, without taking them. */
+  *peek(): Iterable<WireRequest> {
+    yield* this.#heldBack;
+    yield* this.#parser.peek();
+  }
+
   /** Puts commands back, so that `take` returns them next. */
   putBack(commands: readonly WireRequest[]): void {
     this.#heldBack = commands;
