@@ -318,7 +318,7 @@ function lostAmong(
 function refuseMore(state: State, command: Routed, client: number, inWave: InWave): void {
   const refused = newForward(
     { request: command.request, client, write: isWrite(command), deadline: instant(0), bytes: EMPTY, inWave },
-    undefined,
+    command.kind === 'single' ? laneOf(state, command.partition) : undefined,
     undefined,
   );
   finish(state, refused, failure('TRYAGAIN', TOO_MANY));

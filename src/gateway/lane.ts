@@ -20,8 +20,8 @@
  *
  * When a link breaks, the outcome of the commands in flight is unknown. They are resent: reads are harmless, and writes
  * have sequence numbers, by which the partition detects duplicates (E1). A read that its client sent *before* a write
- * is not resent, since it could now see that write. Nor is a command that was in flight when two different slaves
- * failed: it may be what crashes them (B4).
+ * is not resent, since it could now see that write; so such writes wait before they come here (E12, Y14). Nor is a
+ * command that was in flight when two different slaves failed: it may be what crashes them (B4).
  *
  * Sequence numbers are implicit. Both ends derive a write's number from its position on the link, and from the number
  * in RESUME. Only a resent write states its number, in a preceding command `PIAZZA AGAIN number`.
@@ -279,16 +279,18 @@ export function block(state: State, lane: Lane): void {
 }
 
 /** Handles the reply to a link's oldest command. */
-export function onReply(state: State, forward: Forward, raw: Buffer, now: Instant): void {
+export function onReply(state: State, forward: Forward, reply: Buffer, now: Instant): void {
   const { lane } = forward;
   if (lane === undefined) {
-    if (!forward.answered) answer(state, forward, raw);
+    if (!forward.answered) answer(state, forward, reply);
     return;
   }
   lane.sent -= 1;
   invariant(lane.sent >= 0, 'no more replies are settled than commands were sent');
-  const comesAgain =
-    refusalOf(raw, forward.write) !== undefined || isOpenFor(forward, raw) || isReadAgain(forward, raw);
+  const raw = isBehindReturnedRead(lane, forward, reply) ? failure('TRYAGAIN') : reply;
+  const isReread = isReadAgain(forward, raw);
+  if (isReread) (lane.rereading ??= new Set()).add(forward.client);
+  const comesAgain = isReread || refusalOf(raw, forward.write) !== undefined || isOpenFor(forward, raw);
   if (!comesAgain) {
     lane.pauses = 0;
     if (!forward.answered) answer(state, forward, raw);
@@ -341,13 +343,19 @@ const isOpenFor = ({ number }: Forward, raw: Buffer): boolean => number > 0 && i
 
 /**
  * Whether a read that a later write has overtaken at the slave can be retried (E8). It can unless the same client has
- * later commands in flight, whose replies would reflect older data than the retry.
+ * a later write in flight, which the retry would see.
  */
 const isReadAgain = ({ lane, client, write }: Forward, raw: Buffer): boolean =>
   !write &&
   isError(raw) &&
   causeIn(raw) === 'overtaken' &&
-  ![...(lane?.link?.inflight ?? [])].some((behind) => behind.lane === lane && behind.client === client);
+  ![...(lane?.link?.inflight ?? [])].some(
+    (behind) => behind.lane === lane && behind.client === client && behind.write,
+  );
+
+/** Whether a read has succeeded behind one of its client that is sent again. Its reply would be the older of the two. */
+const isBehindReturnedRead = ({ rereading }: Lane, { client, write }: Forward, raw: Buffer): boolean =>
+  rereading?.has(client) === true && !write && refusalOf(raw, false) === undefined;
 
 function comeBack(state: State, lane: Lane, forward: Forward, now: Instant): void {
   if (lane.lost || forward.isAbandoned || isOver(state, forward, now)) {
@@ -368,6 +376,7 @@ export function onDrained(state: State, lane: Lane, now: Instant): void {
     lane.epoch === epochOf(state, lane) &&
     lane.link === ownerLink(state, lane);
   lane.refused = lane.hasDiverted = false;
+  lane.rereading = undefined;
   if (sameAsRefused && !failWrites(state, lane, now)) {
     lane.retryAt = after(now, doublingPauseMs(PAUSE, lane.pauses));
     lane.pauses += 1;

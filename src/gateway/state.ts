@@ -217,6 +217,8 @@ export interface Lane {
   refused: boolean;
   /** Whether the lane's last refusal was for a command that has strayed, so that the others need no pause. */
   hasDiverted: boolean;
+  /** The clients with a read that was overtaken at the owner, and is sent again. */
+  rereading: Set<number> | undefined;
   /** The time and the epoch at which the lane's writes began to get NOREPLICAS. */
   shortage: { readonly since: Instant; readonly epoch: number } | undefined;
   /** The number of pauses in a row, which sets the length of the pause after the next refusal. */
@@ -396,6 +398,7 @@ const newLane = (place: Partition): Lane => ({
   hasWaits: false,
   refused: false,
   hasDiverted: false,
+  rereading: undefined,
   shortage: undefined,
   pauses: 0,
   drainingAt: LONG_AGO,

@@ -68,10 +68,10 @@ describe('gateway, with replies that a partition keeps', () => {
 describe('gateway, after a read that a write has overtaken', () => {
   const overtaken = `-${uncertain('overtaken').text}`;
 
-  it('sends it again, unless its client has sent something behind it', () => {
+  it('sends it again, unless its client has sent a write behind it', () => {
     const world = quietWorld();
     world.commands(1, get(10, 0));
-    world.commands(2, get(11, 0), get(12, 0));
+    world.commands(2, get(11, 0), set(12, 0));
     world.commands(3, set(13, 0));
     world.sentTo('s1');
     world.replies('s1', overtaken, overtaken, '+12', '+13');
@@ -84,6 +84,19 @@ describe('gateway, after a read that a write has overtaken', () => {
     expect(world.sentTo('s1')).to.deep.equal(['resume 0', 'get10']);
     world.replies('s1', '+OK', '+10');
     expect(world.answers.get(10)).to.equal('+10');
+  });
+
+  it("sends its client's later reads again, too, and no other client's", () => {
+    const world = quietWorld();
+    world.commands(1, get(10, 0));
+    world.commands(2, set(11, 0), get(12, 0));
+    world.commands(1, get(13, 0));
+    world.sentTo('s1');
+    world.replies('s1', overtaken, '+11', '+12', '+older');
+    world.pass(20);
+    expect(world.sentTo('s1')).to.deep.equal(['resume 0', 'get10', 'get13']);
+    world.replies('s1', '+OK', '+10', '+13');
+    expect([...world.answers.values()]).to.deep.equal(['+11', '+12', '+10', '+13']);
   });
 });
 

@@ -3,6 +3,7 @@ import { GroupWriter } from '../../common/commit-group.ts';
 import type { Failure } from '../../common/reply.ts';
 import { Deque } from '../../common/util/deque.ts';
 import type { CheckedReads } from './checked-reads.ts';
+import { UnansweredReads } from './unanswered-reads.ts';
 import type { Item, Lane } from './work.ts';
 
 export interface Line {
@@ -12,6 +13,8 @@ export interface Line {
   readonly sent: Map<number, Item>;
   /** The number of further commands in the lanes, which are ahead of those and cannot stray. */
   counted: number;
+  /** The reads among all these commands. */
+  readonly reads: UnansweredReads;
   /** Where all these commands are. Undefined if no other may join them. */
   lane: Lane | undefined;
   /** The commands that have come back from their lane, behind one that has strayed. */
@@ -32,6 +35,7 @@ export const newLine = (client: number, isUnordered: boolean): Line => ({
   queue: new Deque(),
   sent: new Map(),
   counted: 0,
+  reads: new UnansweredReads(),
   lane: undefined,
   returned: undefined,
   wave: undefined,

@@ -1,5 +1,6 @@
 /** Finds where the next wave ends among a connection's waiting commands (protocol, Y1). */
 import type { Deque } from '../../common/util/deque.ts';
+import { isWrite } from '../routing.ts';
 import { LARGE_BYTES } from '../state.ts';
 import { ANY_LANE, type Item, type Lane, laneOf } from './work.ts';
 
@@ -18,6 +19,25 @@ export function laneRunOf(queue: Deque<Item>, before: Lane | undefined): number 
     lane = isSame ? own : ANY_LANE;
   }
   return queue.length;
+}
+
+/** A write that waits for a read (Y14) can add a commit to its wave, whereas a job takes two commits in all. */
+const WAITS_MAX = 3;
+
+/** Whether the first `count` commands change between reading and writing so often that a job is quicker than lanes. */
+export function isAlternating(queue: Deque<Item>, count: number): boolean {
+  if (count < 2 * WAITS_MAX) return false;
+  let waits = 0;
+  let read: Set<Lane | undefined> | undefined;
+  for (let place = 0; place < count && waits <= WAITS_MAX; place += 1) {
+    const item = queue.at(place) as Item; // In bounds.
+    if (item.routed !== undefined && !isWrite(item.routed)) (read ??= new Set()).add(laneOf(item));
+    else if (read !== undefined && (read.has(ANY_LANE) || read.has(laneOf(item)))) {
+      waits += 1;
+      read = undefined;
+    }
+  }
+  return waits > WAITS_MAX;
 }
 
 /** A large command goes alone, since a job would log it twice. So does one that cannot be part of a job. */

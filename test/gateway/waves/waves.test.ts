@@ -6,7 +6,7 @@ import { decoded, encoded } from '../../../src/common/wire/layout.ts';
 import { GatewayCommands } from '../../../src/gateway/commands/gateway-commands.ts';
 import { unknown } from '../../../src/gateway/refusal.ts';
 import { decodeReply } from '../../../src/redis/resp/decoder.ts';
-import { encodeReply } from '../../../src/redis/resp/writer.ts';
+import { encodeCommand, encodeReply } from '../../../src/redis/resp/writer.ts';
 import { ANSWER, BATCH } from '../../../src/redis/rounds/batches.ts';
 import { ANSWER_RECORD, answerKeyOf, keptOf, recordIn } from '../../../src/redis/rounds/records.ts';
 import { ringViewOf } from '../../support/costs/counted-ring.ts';
@@ -22,7 +22,10 @@ function gatewayOf({ partitions = 2, pipelineOrder = 'connection', readFrom = 'o
   const sent = [];
   const clock = new HandClock();
   const gateway = new GatewayCommands(
-    { changes: {}, feed: ({ commands = [] }) => sent.push(...commands) },
+    {
+      changes: {},
+      feed: ({ commands = [], inWave }) => sent.push(...commands.map((one) => ({ ...one, inWave }))),
+    },
     { ...dispatcherOptionsOf(clock), partitions, pipelineOrder, readFrom, requestTimeoutMs: 3_000 },
   );
   gateway.view = viewOf('c'.repeat(32), ringViewOf(['a', 'b', 'c'], partitions));
@@ -30,9 +33,9 @@ function gatewayOf({ partitions = 2, pipelineOrder = 'connection', readFrom = 'o
   /** Answers all that is in flight, and returns its kinds. */
   const land = (result = DONE, reply = ONE): string => {
     const flight = sent.splice(0);
-    for (const { request, kind } of flight) {
+    for (const { request, kind, write, partition, inWave } of flight) {
       const raw = kind === 'batch' ? encodeReply(encoded(ANSWER, [result].flat()), 2) : reply;
-      gateway.answer({ request, client: client.connection.id, raw });
+      gateway.answer({ request, client: client.connection.id, raw, write, lane: { partition }, inWave });
     }
     return flight.map(({ kind }) => kind).join(' ');
   };
@@ -50,9 +53,68 @@ function flightsOf(pipeline: string, options = {}): readonly string[] {
   return flights;
 }
 
+describe('a write behind a read of its connection', () => {
+  const BY_PARTITION = { pipelineOrder: 'partition' };
+
+  function sendInPlace({ gateway, client }, ...lines: readonly string[]): void {
+    const bytes = Buffer.concat(lines.map((line) => encodeCommand(line.split(' '))));
+    gateway.plainCommands.take(client.connection, { bytes, at: 0, end: bytes.length });
+  }
+
+  for (const write of ['INCR {a}2', 'MULTI; INCR a; EXEC', 'WATCH a'])
+    it(`waits for that read with either order, if it is ${write}`, () => {
+      for (const options of [{}, BY_PARTITION])
+        expect(flightsOf(`INCR a; STRLEN a; ${write}`, options)).to.deep.equal(['single single', 'single']);
+    });
+
+  it('waits if it is taken straight from the input, with the read or later', () => {
+    for (const inputs of [[['STRLEN a', 'INCR a']], [['STRLEN a'], ['INCR a']]]) {
+      const scene = gatewayOf();
+      for (const lines of inputs) sendInPlace(scene, ...lines);
+      expect([scene.land(), scene.land()]).to.deep.equal(['single', 'single']);
+    }
+  });
+
+  it('waits for a read that is split among partitions', () => {
+    expect(flightsOf('EXISTS a b; INCR a', BY_PARTITION)).to.deep.equal(['split', 'single']);
+  });
+
+  it('waits for no read of another partition, if the order is by partition', () => {
+    expect(flightsOf('STRLEN b; INCR a', BY_PARTITION)).to.deep.equal(['single single']);
+    const { sent, gateway, client } = gatewayOf(BY_PARTITION);
+    client.say('STRLEN b', 'STRLEN a', 'INCR a');
+    gateway.answer({ request: sent.pop().request, client: client.connection.id, write: false, raw: ONE });
+    expect(sent.map(({ write }) => write)).to.deep.equal([false, true]);
+  });
+
+  it('fails with a read that has waited for their partition in vain', () => {
+    for (const error of ['-CLUSTERDOWN no', '-TRYAGAIN no']) {
+      const scene = gatewayOf();
+      for (const line of ['STRLEN a', 'INCR a']) sendInPlace(scene, line);
+      scene.land(DONE, Buffer.from(`${error}\r\n`));
+      expect([scene.sent, scene.client.heard()]).to.deep.equal([[], [error, error]]);
+    }
+  });
+
+  it('makes its wave a job, if that would have to wait often', () => {
+    const pairs = (count: number): string => Array(count).fill('STRLEN a; INCR a').join('; ');
+    for (const options of [{}, BY_PARTITION]) {
+      expect(flightsOf(pairs(3), options)).to.deep.equal([
+        'single',
+        'single single',
+        'single single',
+        'single',
+      ]);
+      expect(flightsOf(pairs(4), options)).to.deep.equal(['batch']);
+      const crossed = Array(4).fill('STRLEN a; STRLEN b; INCR a; INCR b').join('; ');
+      expect(flightsOf(crossed, options)).to.deep.equal(['batch']);
+    }
+  });
+});
+
 describe("a connection's waves", () => {
   it('go into the lane together, if they are within one partition', () => {
-    expect(flightsOf('INCR a; PING; STRLEN {a}2; DEL a {a}2')).to.deep.equal(['single single single']);
+    expect(flightsOf('INCR a; PING; DEL a {a}2; STRLEN {a}2')).to.deep.equal(['single single single']);
   });
 
   for (const between of [

@@ -27,6 +27,33 @@ export const rounds: readonly Bug[] = [
     edits: [{ file: 'src/gateway/lane.ts', find: 'state.diverted.add(strayed.client);', replace: '' }],
   },
   {
+    name: 'write-follows-an-unanswered-read',
+    rule: 'Y14',
+    leavesOut: 'A write enters the lane behind a read of its client, which a failover then fails.',
+    test: 'test/gateway/waves/waves.test.ts',
+    isOfTransactions: true,
+    edits: [
+      {
+        file: 'src/gateway/waves/unanswered-reads.ts',
+        find: "if (routed?.kind !== 'single' || !routed.write) return false;",
+        replace: "if (routed?.kind !== 'single' || routed.request >= 0) return false;",
+      },
+    ],
+  },
+  {
+    name: 'later-read-is-not-repeated',
+    rule: 'E8',
+    leavesOut: "A read is sent again without its client's later reads, which then show older data.",
+    test: 'test/gateway/lane.test.ts',
+    edits: [
+      {
+        file: 'src/gateway/lane.ts',
+        find: 'rereading?.has(client) === true',
+        replace: 'rereading?.has(client) === false',
+      },
+    ],
+  },
+  {
     name: 'pipelines-wait-for-the-conductor',
     rule: 'Y1',
     leavesOut: 'The loss of partition 0 stops the pipelines of all others.',

@@ -220,6 +220,8 @@ export const writes: readonly Bug[] = [
     rule: 'W2',
     leavesOut:
       'The gateway sends a read again although a write of the same client came behind it: the read shows that write.',
+    guardedBy: 'E12 and Y14: such a write waits for the read.',
+    test: 'test/gateway/gateway-law.test.ts',
     worlds: RESENDING,
     edits: [
       {

@@ -48,6 +48,12 @@ const PIPELINES = [
 ];
 const PIPELINE_LENGTH_MAX = 6;
 
+/** A simulated gateway takes APPEND for large, so only a transaction can be in flight behind a read. */
+const ON_ONE_KEY = [...PLAIN, forms.get, forms.inParts, forms.inParts];
+
+/** A pipeline on one key may change between reading and writing so often that it becomes a job. */
+const ONE_KEY_LENGTH_MAX = 20;
+
 /** After so many transactions a new key takes the place of the oldest, so that values stay short. */
 const NEW_KEY_EVERY = 25;
 
@@ -84,6 +90,18 @@ export class Appends implements Workload {
     ])();
   }
 
+  /** Sends pipelines that no failover may fail, which excludes WATCH and scripts with undeclared keys. */
+  *repeatable(isOver: () => boolean): Task {
+    const world = this.#world;
+    while (!isOver()) {
+      const keys = this.someKeys().slice(0, 1);
+      const length = world.between(2, world.pick([4, ONE_KEY_LENGTH_MAX]));
+      yield* world.chance(75)
+        ? this.#send(...Array.from({ length }, () => this.#plan(world.pick(ON_ONE_KEY), keys)))
+        : this.#send(...this.#pipeline([...PLAIN, forms.inParts, forms.mget]));
+    }
+  }
+
   audit(insist: Insist): void {
     const keys = ['aside', ...appendedBy(this.#history)];
     const values = insist(['MGET', ...keys]);
@@ -98,13 +116,13 @@ export class Appends implements Workload {
     invariant(anomaly === undefined, () => [anomaly.kind, ...anomaly.evidence].join('\n'));
   }
 
-  #someKeys(): readonly string[] {
+  someKeys(): readonly string[] {
     const first = Math.floor(this.#lastId / NEW_KEY_EVERY);
     const all = Array.from({ length: this.#keyCount }, (_, at) => `${first + at}:list`);
     return someOf(this.#world, all, this.#world.between(2, 3));
   }
 
-  #plan(form: forms.Form, keys = this.#someKeys()): Planned {
+  #plan(form: forms.Form, keys = this.someKeys()): Planned {
     const appends = keys.filter(() => this.#world.chance(70));
     const intent = { id: (this.#lastId += 1), keys: PLAIN.includes(form) ? keys.slice(0, 1) : keys, appends };
     return { ...intent, ...form(intent) };
@@ -117,7 +135,7 @@ export class Appends implements Workload {
 
   /** All commands name the same key, and the script among them turns out to need others. */
   #pipelineOfOneLane(): readonly Planned[] {
-    const keys = this.#someKeys();
+    const keys = this.someKeys();
     const around = (): Planned => this.#plan(this.#world.pick(PLAIN), keys);
     return [around(), this.#plan(forms.strayingScript, keys), around(), around()];
   }

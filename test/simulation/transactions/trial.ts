@@ -6,11 +6,14 @@
  *   1. No command fails before the first fault.
  *   2. Every client is answered, unless its connection closes.
  *   3. When the faults are over, all seals and holds go, without a client that asks for their keys.
+ *   4. A failover that ends within the request timeout gives no client of a living gateway an error.
  */
 import type { Replication } from '../../../src/common/replication.ts';
 import type { Answer } from '../../judge/history.ts';
 import type { Cluster } from '../cluster.ts';
 import { makePeace } from '../faults.ts';
+import { crashMachine, startMachine } from '../machines.ts';
+import { USUAL_PACE } from '../plan.ts';
 import { Appends } from './appends.ts';
 import { Clients, type Command, outcomeOf, type Task, textOf } from './clients.ts';
 import { strikeAny } from './faults.ts';
@@ -28,6 +31,9 @@ const OPERATIONS_PER_BURST = 3;
 /** One seed in so many has more partitions than a round has members. */
 const WIDE_EVERY = 11;
 
+/** In one seed of so many, the first fault is a failover that clients must not notice. */
+const UNNOTICED_EVERY = 3;
+
 export class TransactionTrial {
   readonly cluster: Cluster;
   readonly #ring: Ring;
@@ -35,9 +41,15 @@ export class TransactionTrial {
   /** A workload that is here twice gets twice the operations. */
   readonly #workloads: readonly Workload[];
   readonly #isEvicting: boolean;
+  /** The workload during the failover that clients must not notice, if the seed has one. */
+  readonly #unnoticing: Appends | undefined;
 
   constructor(seed: number, replication: Replication) {
-    const ring = (this.#ring = new Ring(seed, replication, { partitions: seed % WIDE_EVERY === 0 ? 16 : 4 }));
+    const isUnnoticed = (seed + 1) % UNNOTICED_EVERY === 0;
+    const ring = (this.#ring = new Ring(seed, replication, {
+      partitions: seed % WIDE_EVERY === 0 ? 16 : 4,
+      requestTimeoutMs: isUnnoticed ? USUAL_PACE.requestTimeoutMs : undefined,
+    }));
     const clients = (this.#clients = new Clients(ring.world));
     this.cluster = ring.cluster;
     this.#isEvicting = ring.mayRefuse = ring.world.chance(12);
@@ -48,6 +60,7 @@ export class TransactionTrial {
     const moved = new MovedValues(ring);
     const mixes = [[appends], [appends], [appends, moved], [appends, queues, volatile], [queues], [moved]];
     this.#workloads = this.#isEvicting ? [appends, volatile, volatile] : ring.world.pick(mixes);
+    this.#unnoticing = isUnnoticed ? appends : undefined;
   }
 
   get counts(): Readonly<Record<string, number>> {
@@ -65,13 +78,38 @@ export class TransactionTrial {
         change: { bytes: MAXMEMORY_BYTES, policy: 'volatile-ttl' },
       });
     for (const workload of this.#workloads) workload.prepare?.((...commands) => this.#insist(commands));
-    this.#burst(ring.world.pick([0, 0, 1]));
+    this.#burst(this.#unnoticing === undefined ? ring.world.pick([0, 0, 1]) : 0);
+    if (this.#unnoticing !== undefined) this.#failOver(this.#unnoticing);
     this.#burst(ring.world.pick([1, 1, 2]));
     makePeace(this.cluster);
     ring.heal();
     ring.passUntil('all rounds end', () => ring.locks);
-    for (const workload of new Set(this.#workloads)) workload.audit((...commands) => this.#insist(commands));
+    for (const workload of new Set([...this.#workloads, this.#unnoticing]))
+      workload?.audit((...commands) => this.#insist(commands));
     return this;
+  }
+
+  /** An owner dies, in symmetric mode with its machine, while the clients of the other gateways allow no error. */
+  #failOver(appends: Appends): void {
+    const { world, cluster, gateways, slaves, isSymmetric } = this.#ring;
+    const place = slaves.indexOf(this.#ring.membersOf(appends.someKeys()[0])[0]);
+    const living = gateways.filter((_, at) => !isSymmetric || at !== place);
+    let isOver = false;
+    for (let client = 0; client < CLIENTS; client += 1)
+      this.#clients.start(
+        world.pick(living),
+        appends.repeatable(() => isOver),
+      );
+    this.#ring.pass(world.between(3, 60));
+    if (isSymmetric) crashMachine(cluster, place);
+    else cluster.crashSlave(slaves[place]);
+    this.#ring.pass(USUAL_PACE.failureTimeoutMs / 4);
+    isOver = true;
+    this.#awaitClients();
+    this.#clients.mayFail = true;
+    if (isSymmetric) startMachine(cluster, place);
+    else cluster.startSlave(slaves[place]);
+    this.#ring.open();
   }
 
   #burst(faults: number): void {

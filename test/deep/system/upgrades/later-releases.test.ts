@@ -8,8 +8,7 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { uncertainCauses } from '../../../../src/common/fault.ts';
-import { Load, type Trouble } from '../../../support/clients/load.ts';
+import { Load } from '../../../support/clients/load.ts';
 import { PRESENT_BUILD, useBuild } from '../../../support/processes/earlier-builds.ts';
 import { laterRelease } from '../../../support/processes/other-releases.ts';
 import { type Deployment, startRing, startThreeMachines } from '../../../support/upgrading/deployments.ts';
@@ -18,10 +17,6 @@ import { WaitingClients } from '../../../support/upgrading/waiting-clients.ts';
 
 /** What is tried is whether servers understand each other, and not how much they can do. */
 const LOAD = { keys: 400, thinkMs: 25 };
-
-/** The gateway does not repeat a read of a slave that stops if its client has sent more behind it. */
-const isExpected = ({ way, text }: Trouble): boolean =>
-  way === 'gateway' && text.endsWith(uncertainCauses.overtaken);
 
 describe('a cluster under load', () => {
   // Each test goes on from the one before.
@@ -105,10 +100,7 @@ describe('a cluster under load', () => {
         await load.readAll();
         expect(load.ledger.violations, load.summary).to.deep.equal([]);
         const troubles = load.troubles.filter(({ way }, at) => way === 'cluster' || at >= whileAway);
-        expect(
-          troubles.filter((trouble) => !isExpected(trouble)),
-          load.summary,
-        ).to.deep.equal([]);
+        expect(troubles, load.summary).to.deep.equal([]);
       } finally {
         load.end();
       }
