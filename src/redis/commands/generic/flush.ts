@@ -1,22 +1,25 @@
 /**
  * FLUSHDB and FLUSHALL inside a transaction or a script, when one partition has all keys. They must take effect
- * atomically with the other commands. So they either delete each key, or *discard* the database: they swap it with an
- * empty one, and leave its keys to a background sweep.
+ * atomically with the other commands. So the partition gets no new table (`keyspace/flush-plan.ts`).
  *
  * In a ring these commands run at the conductor, and only pass on an order (`redis/rounds/databases.ts`). A lone flush
  * of a single partition, or at a slave, is in `flush-command.ts`.
  */
 import { noteWork } from '../../../common/memory/drawing.ts';
-import { databaseOf, isHidden, type Key } from '../../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
-import type { RangeLimit } from '../../../common/store/ordered-store.ts';
-import { DATABASES_PRESET } from '../../keyspace/database.ts';
 import { syntaxError } from '../../resp/errors.ts';
 import { WRITTEN_BYTES_MAX } from '../../../common/limits.ts';
 import { isKeyword } from '../../resp/parse/keyword.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { DATABASE_MAP_KEY } from '../../keyspace/database-map.ts';
-import type { Entry } from '../../keyspace/entry.ts';
+import {
+  flushedEntries,
+  type FlushLimits,
+  type FlushPlan,
+  flushPlanOf,
+  type FlushTarget,
+  liveDatabases,
+} from '../../keyspace/flush-plan.ts';
 import { TOO_MANY_KEYS, TOO_MUCH } from '../../keyspace/command-error.ts';
 import { writeMap } from './swap.ts';
 import { flushCatalog } from '../../search/catalog.ts';
@@ -59,12 +62,12 @@ function flush(args: readonly Buffer[], writeSet: WriteSet, which: 'selected' | 
     tellOfFlush(writeSet);
     return writeSet.orderRing({ kind: 'flush', database: which === 'all' ? undefined : writeSet.database });
   }
-  flushCatalog(writeSet, which === 'all');
-  if (emptyBesideOthers(writeSet, which === 'all')) return OK;
+  if (emptyDatabases(writeSet, which === 'all') !== undefined) return OK;
+  // No database is spare, so the keys are deleted for as long as time and the log entry's size allow.
   const isLate = writeSet.timer();
   let count = 0;
   let bytes = 0;
-  for (const [key] of entriesIn(writeSet, which === 'all')) {
+  for (const [key] of flushedEntries(targetOf(writeSet, which === 'all'))) {
     noteWork();
     if (count % KEYS_BETWEEN_LOOKS === 0 && isLate()) throw TOO_MANY_KEYS;
     count += 1;
@@ -77,57 +80,33 @@ function flush(args: readonly Buffer[], writeSet: WriteSet, which: 'selected' | 
 }
 
 /**
- * Deletes the keys of the write set's database, or of all databases. Returns false, and deletes nothing, if they exceed
- * `limit`.
+ * Empties the write set's database, or all databases, and drops their search indexes. Returns the way that it has chosen.
+ * For `replace` it changes nothing, and the caller must replace the table. If there is no way, the keys stay.
  */
-export function deleteIfFew(writeSet: WriteSet, isOfAll: boolean, limit: RangeLimit): boolean {
-  const keys: Key[] = [];
-  let bytes = 0;
-  for (const [key, { value }] of entriesIn(writeSet, isOfAll)) {
-    bytes += key.length + value.length;
-    if (keys.push(key) > limit.records || bytes > limit.bytes) return false;
-  }
-  for (const key of keys) {
-    noteWork();
-    writeSet.delete(writeSet.databaseMap.nameFor(key));
-  }
+export function emptyDatabases(
+  writeSet: WriteSet,
+  isOfAll: boolean,
+  limits: FlushLimits = {},
+): FlushPlan['kind'] | undefined {
+  const plan = flushPlanOf(targetOf(writeSet, isOfAll), { beforeDiscard: DELETED_MAX, ...limits });
+  if (plan?.kind === 'replace') return plan.kind;
+  flushCatalog(writeSet, isOfAll);
+  if (plan === undefined) return undefined;
+  if (plan.kind === 'discard') writeMap(writeSet, plan.map);
+  else
+    for (const key of plan.keys) {
+      noteWork();
+      writeSet.delete(writeSet.databaseMap.nameFor(key));
+    }
   tellOfFlush(writeSet);
-  return true;
+  return plan.kind;
+}
+
+function targetOf(writeSet: WriteSet, isOfAll: boolean): FlushTarget {
+  const keys = writeSet.allKeys();
+  const { databaseMap: map, databases: selectable } = writeSet;
+  return { keys, map, selectable, databases: isOfAll ? liveDatabases(keys, map) : [keys.database] };
 }
 
 /** Emits a single flush event. As in Redis, the deleted keys get no keyspace events of their own. */
 const tellOfFlush = (writeSet: WriteSet): void => writeSet.tell(DATABASE_MAP_KEY, ['flush']);
-
-/**
- * Empties the write set's database, or all databases, without replacing the partition's whole table as a plain FLUSHALL
- * does. Returns false, and changes nothing, if this cannot be done atomically.
- */
-export const emptyBesideOthers = (writeSet: WriteSet, isOfAll: boolean): boolean =>
-  deleteIfFew(writeSet, isOfAll, DELETED_MAX) || discard(writeSet, isOfAll);
-
-function discard(writeSet: WriteSet, isOfAll: boolean): boolean {
-  const { committed, changed, database } = writeSet.allKeys();
-  const used = new Set(committed.databases());
-  for (const [key] of changed) if (!isHidden(key)) used.add(databaseOf(key));
-  let map = writeSet.databaseMap;
-  for (const stored of isOfAll ? used : [database]) {
-    if (map.isDiscarded(stored)) continue;
-    const next = map.discarding(stored, writeSet.databases ?? DATABASES_PRESET, used);
-    if (next === undefined) return false;
-    map = next;
-  }
-  writeMap(writeSet, map);
-  tellOfFlush(writeSet);
-  return true;
-}
-
-/** The entries of the write set's database, or of all databases, including expired entries. */
-function* entriesIn(writeSet: WriteSet, isOfAll: boolean): Iterable<readonly [Key, Entry]> {
-  const { committed, changed, database: own } = writeSet.allKeys();
-  const isWanted = (database: number): boolean =>
-    isOfAll ? !writeSet.databaseMap.isDiscarded(database) : database === own;
-  for (const [key, entry] of changed)
-    if (entry !== undefined && !isHidden(key) && isWanted(databaseOf(key))) yield [key, entry];
-  for (const database of isOfAll ? committed.databases().filter(isWanted) : [own])
-    for (const [key, entry] of committed.entriesIn(database, 0)) if (!changed.has(key)) yield [key, entry];
-}

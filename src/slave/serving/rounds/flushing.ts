@@ -1,16 +1,12 @@
-/**
- * An owner's part in the flushes and swaps of a round (protocol, W10 and W11). It deletes a few keys one by one. For
- * more, the partition gets a new table if no key is left, and otherwise the flushed databases are discarded.
- */
+/** An owner's part in the flushes and swaps of a round (protocol, W10 and W11; `redis/keyspace/flush-plan.ts`). */
 import { fault } from '../../../common/fault.ts';
-import { databaseOf, isHidden, type Key } from '../../../common/ids.ts';
+import { databaseOf, type Key } from '../../../common/ids.ts';
 import { WRITTEN_BYTES_MAX } from '../../../common/limits.ts';
-import { noteWork } from '../../../common/memory/drawing.ts';
 import type { RangeLimit } from '../../../common/store/ordered-store.ts';
 import { CommandError } from '../../../redis/keyspace/command-error.ts';
 import { DATABASE_MAP_KEY, DatabaseMap, UNSWAPPED } from '../../../redis/keyspace/database-map.ts';
-import { DATABASES_PRESET } from '../../../redis/keyspace/database.ts';
-import type { AllKeys, Effect } from '../../../redis/keyspace/entry.ts';
+import type { Effect } from '../../../redis/keyspace/entry.ts';
+import { flushPlanOf, liveDatabases, type PartitionKeys } from '../../../redis/keyspace/flush-plan.ts';
 import { NEVER } from '../../../redis/keyspace/time.ts';
 import { type DatabaseChanges, isFlushed } from '../../../redis/rounds/databases.ts';
 import { catalogOf, outlastsFlushOfRing } from '../../../redis/search/catalog.ts';
@@ -18,14 +14,12 @@ import { exceedsPages } from '../../persistence/page-budget.ts';
 import type { Doing } from './doing.ts';
 
 /** The partition as the round's other effects find it. */
-export interface Flushing {
+export interface FlushedPartition {
   /** Whether the partition gets a new table. */
   readonly isReplaced: boolean;
   readonly map: DatabaseMap;
   readonly effects: readonly Effect[];
 }
-
-type Keys = Pick<AllKeys, 'committed' | 'changed'>;
 
 /** What is deleted key by key in the whole ring, and in one partition in any case. */
 const FEW = { records: 10_000, bytes: 32 << 20 };
@@ -38,7 +32,7 @@ const NO_SPARE = new CommandError(
   fault('LIMIT', 'a flush of so many keys beside other databases needs a spare one: lower --databases'),
 );
 
-export function flushingOf(doing: Doing, changes: DatabaseChanges): Flushing {
+export function flushingOf(doing: Doing, changes: DatabaseChanges): FlushedPartition {
   const { databaseMap: before } = doing.base;
   const keys = doing.base.partitionKeys();
   const emptied = emptiedOf(doing, keys, changes);
@@ -53,30 +47,38 @@ export function flushingOf(doing: Doing, changes: DatabaseChanges): Flushing {
   };
 }
 
-function emptiedOf({ base, hold, state }: Doing, keys: Keys, changes: DatabaseChanges): Flushing {
-  const { databaseMap: map } = base;
-  const used = usedIn(keys);
-  const live = [...used].filter((stored) => !map.isDiscarded(stored));
-  const flushed = live.filter((stored) => isFlushed(changes, map.selected(stored)));
-  const few = affordable(state, deletionsIn(keys, flushed, fewIn(state)));
+function emptiedOf(
+  { base, hold, state }: Doing,
+  keys: PartitionKeys,
+  changes: DatabaseChanges,
+): FlushedPartition {
+  const { databaseMap: map, databases: selectable } = base;
+  const live = liveDatabases(keys, map);
+  const databases = live.filter((stored) => isFlushed(changes, map.selected(stored)));
+  const count = databases.reduce((sum, one) => sum + keys.committed.countIn(one), 0);
+  const added = [...keys.changed].filter(
+    ([key, entry]) => entry && databases.includes(databaseOf(key)),
+  ).length;
+  const unlessOver = (limit: RangeLimit): RangeLimit | undefined =>
+    count > limit.records ? undefined : limit;
   // A new table would lack the pages that the round has stored ahead. It needs no map, which makes reads faster again.
-  const mayReplace = flushed.length === live.length && hold.seal === undefined;
-  if (mayReplace && (few === undefined || (map.isSwapped && changes.dropsIndexes)))
-    return { isReplaced: true, map: UNSWAPPED, effects: [] };
-  if (few !== undefined) return { isReplaced: false, map, effects: few };
-  const selectable = base.databases ?? DATABASES_PRESET;
-  const discarding = flushed.reduce<DatabaseMap | undefined>(
-    (last, stored) => last?.discarding(stored, selectable, used),
-    map,
+  const mayReplaceTable = databases.length === live.length && hold.seal === undefined;
+  const prefersTable = mayReplaceTable && map.isSwapped && changes.dropsIndexes;
+  // A flush is the cure for a full disk, so it must not need a page for each key there.
+  const lacksPages = exceedsPages(state.host, count + added, false);
+  const beforeTable = prefersTable || lacksPages ? undefined : unlessOver(fewIn(state));
+  const plan = flushPlanOf(
+    { keys, databases, map, selectable },
+    { beforeTable, mayReplaceTable, withoutSpare: unlessOver(MANY) },
   );
-  const effects = discarding === undefined ? deletionsIn(keys, flushed, MANY) : [];
-  if (effects === undefined) throw NO_SPARE;
-  return { isReplaced: false, map: discarding ?? map, effects };
+  if (plan === undefined) throw NO_SPARE;
+  if (plan.kind === 'delete') return { isReplaced: false, map, effects: plan.keys.map(deletion) };
+  return {
+    isReplaced: plan.kind === 'replace',
+    map: plan.kind === 'replace' ? UNSWAPPED : plan.map,
+    effects: [],
+  };
 }
-
-/** A flush is the cure for a full disk, so it must not need a page for each key there. */
-const affordable = ({ host }: Doing['state'], deletions?: readonly Effect[]): readonly Effect[] | undefined =>
-  deletions !== undefined && exceedsPages(host, deletions.length, false) ? undefined : deletions;
 
 function fewIn({ view, host }: Doing['state']): RangeLimit {
   const partitions = view?.settings.partitions ?? 1;
@@ -84,33 +86,6 @@ function fewIn({ view, host }: Doing['state']): RangeLimit {
     records: Math.max(FEW_RECORDS_MIN, FEW.records / partitions),
     bytes: Math.min(host.limits.entryBytes, FEW.bytes / partitions),
   };
-}
-
-/** The stored databases that may have keys. */
-function usedIn({ committed, changed }: Keys): ReadonlySet<number> {
-  const used = new Set(committed.databases());
-  for (const [key] of changed) if (!isHidden(key)) used.add(databaseOf(key));
-  return used;
-}
-
-/** Undefined if the databases have more than `limit`. */
-function deletionsIn(
-  { committed, changed }: Keys,
-  databases: readonly number[],
-  limit: RangeLimit,
-): readonly Effect[] | undefined {
-  if (databases.reduce((sum, one) => sum + committed.countIn(one), 0) > limit.records) return undefined;
-  const keys: Key[] = [];
-  let bytes = 0;
-  for (const [key, entry] of changed)
-    if (entry !== undefined && databases.includes(databaseOf(key))) keys.push(key);
-  for (const database of databases)
-    for (const [key, { value }] of committed.entriesIn(database, 0)) {
-      noteWork();
-      if ((bytes += key.length + value.length) > limit.bytes) return undefined;
-      if (!changed.has(key)) keys.push(key);
-    }
-  return keys.map(deletion);
 }
 
 const deletion = (key: Key): Effect => ({ kind: 'delete', key });

@@ -2,7 +2,7 @@
 import { isHidden, type Key } from '../../../common/ids.ts';
 import type { Prng } from '../../../common/util/prng.ts';
 import type { Entry, ReadView, WriteSet } from '../../../redis/keyspace/write-set.ts';
-import type { Flushing } from './flushing.ts';
+import type { FlushedPartition } from './flushing.ts';
 
 interface Observer {
   readonly wantsChanges: boolean;
@@ -14,7 +14,7 @@ interface Observer {
 export const stepViewOf = (
   base: WriteSet,
   { wantsChanges, random, found }: Observer,
-  { map, isReplaced }: Omit<Flushing, 'effects'> = { map: base.databaseMap, isReplaced: false },
+  { map, isReplaced }: Omit<FlushedPartition, 'effects'> = { map: base.databaseMap, isReplaced: false },
 ): ReadView => ({
   find(key) {
     if (!isHidden(key) && !base.holds(map.selectedKey(key))) return undefined;

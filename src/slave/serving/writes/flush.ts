@@ -6,9 +6,7 @@
  * intervened. To detect that, `swaps` is the checksum of the database map, or -1 if no databases are swapped.
  */
 import {
-  databaseOf,
   DATABASES_MAX,
-  isHidden,
   isOfTransaction,
   type Key,
   type Partition,
@@ -24,18 +22,19 @@ import {
   PAGE_KEYS,
   WAS_SWAPPED,
 } from '../../../redis/commands/scatter-gather.ts';
-import { deleteIfFew, emptyBesideOthers } from '../../../redis/commands/generic/flush.ts';
+import { emptyDatabases } from '../../../redis/commands/generic/flush.ts';
 import { partitionIn } from '../../../redis/resp/parse/partition-args.ts';
 import { DATABASE_MAP_KEY, FLUSH_KEY } from '../../../redis/keyspace/database-map.ts';
 import type { Effect, Entry, WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
-import type { AllKeys, Changed, Committed } from '../../../redis/keyspace/entry.ts';
+import type { Changed, Committed } from '../../../redis/keyspace/entry.ts';
+import { leavesNoKey, type PartitionKeys } from '../../../redis/keyspace/flush-plan.ts';
 import type { Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
 import { latestOf } from '../reads/read-view.ts';
 import type { ClientCommand } from '../../request.ts';
 import { keptOf } from '../../../redis/rounds/records.ts';
-import { catalogOf, flushCatalog, outlastsFlush } from '../../../redis/search/catalog.ts';
+import { catalogOf, outlastsFlush } from '../../../redis/search/catalog.ts';
 
 /** `args`: what follows FLUSH. */
 export function flushWriteIn(state: State, [index, arg, swaps]: readonly Buffer[]): ClientCommand | Failure {
@@ -65,7 +64,7 @@ export const flushWrite = (
   slot: slotsOf(partition, state.view?.settings.partitions ?? 1).first,
   keys: [],
   args: FLUSH,
-  run: { kind: 'write', write: (_, writeSet) => Number(flush(state, partition, writeSet, database)) },
+  run: { kind: 'write', write: (_, writeSet) => Number(replaceTable(state, partition, writeSet, database)) },
   grows: false,
 });
 
@@ -76,12 +75,9 @@ export function emptyingWrite(
 ): ClientCommand {
   const wanted = flushWrite(state, partition, database);
   if (state.view?.settings.partitions !== 1) return wanted;
-  const isOfAll = database === undefined;
   const empties = (writeSet: WriteSet): boolean => {
-    const areFew = deleteIfFew(writeSet, isOfAll, FEW);
-    if (!areFew && flush(state, partition, writeSet, database)) return true;
-    flushCatalog(writeSet, isOfAll);
-    return areFew || emptyBesideOthers(writeSet, isOfAll);
+    const way = emptyDatabases(writeSet, database === undefined, { beforeTable: FEW, mayReplaceTable: true });
+    return way === 'replace' ? replaceTable(state, partition, writeSet, database) : way !== undefined;
   };
   return {
     ...wanted,
@@ -97,7 +93,8 @@ export function emptyingWrite(
 const swapsOf = ({ databaseMap: { isSwapped, record } }: WriteSet): number =>
   isSwapped ? checksum(record) : NO_SWAPS;
 
-function flush(
+/** Returns false, and changes nothing, if another database has keys. */
+function replaceTable(
   state: State,
   partition: Partition,
   writeSet: WriteSet,
@@ -107,17 +104,15 @@ function flush(
   const replica = replicas[partition];
   if (replica === undefined || view === undefined) return false;
   const changed: Changed = new KeyMap();
-  const committed = latestOf(state, replica, changed);
-  if (database !== undefined) {
-    const written = [...changed].map(([key]) => key);
-    const used = [...committed.databases(), ...written.filter((key) => !isHidden(key)).map(databaseOf)];
-    const { databaseMap } = writeSet;
-    if (used.some((one) => one !== databaseMap.stored(database) && !databaseMap.isDiscarded(one)))
-      return false;
-  }
+  const keys = { committed: latestOf(state, replica, changed), changed };
+  const { databaseMap } = writeSet;
+  if (
+    database !== undefined &&
+    !leavesNoKey({ keys, map: databaseMap, databases: [databaseMap.stored(database)] })
+  )
+    return false;
   const map = writeSet.find(DATABASE_MAP_KEY);
   // A ring's catalog is dropped by a request of its own, when all partitions are empty.
-  const keys = { committed, changed };
   const kept =
     view.settings.partitions > 1
       ? keptInRing(replica, keys)
@@ -131,10 +126,7 @@ function flush(
 const putOf = ([key, entry]: readonly [Key, Entry]): Effect => ({ ...entry, kind: 'put', key });
 
 /** The records that the new table of a ring's partition takes over. */
-export const keptInRing = (
-  replica: Replica,
-  keys: Pick<AllKeys, 'committed' | 'changed'>,
-): readonly Effect[] =>
+export const keptInRing = (replica: Replica, keys: PartitionKeys): readonly Effect[] =>
   [...catalogOf(keys), ...transactionRecordsOf(replica, keys.committed, keys.changed)].map(putOf);
 
 /** Other partitions depend on the ledger, and gateways on their answers, so a flush keeps them (Y6). */
