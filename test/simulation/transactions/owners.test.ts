@@ -205,8 +205,12 @@ describe('a seal', () => {
     const value = 'v'.repeat(5_000);
     ring.cluster.coordination.order({ kind: 'maxmemory', change: { bytes: 140_000, policy: 'allkeys-lru' } });
     for (const key of keys) scene.say('SET', key, value);
+    scene.say('SET', a, '1');
+    const used = (): number => ring.slaves.reduce((sum, { state }) => sum + (state.share?.usedBytes ?? 0), 0);
+    const before = used();
     expect(scene.say('MSET', ...keys.flatMap((key) => [key, value]))).to.equal('OK');
     expect(scene.send(0, ['INCR', a], ...keys.map((key) => ['GET', key])).wait()).to.equal(value);
+    expect([before > 60_000, used()]).to.deep.equal([true, before]);
     ring.pass(500);
     expect(scene.say('EXISTS', ...keys)).to.equal(keys.length);
   });
