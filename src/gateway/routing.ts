@@ -8,7 +8,8 @@
  * Finding each partition's owner is left to the gateway's state machine.
  */
 import { holderIn } from '../common/message/snapshot.ts';
-import { carrying, type Extras } from '../redis/commands/piazza/in-database.ts';
+import { carrying, needsCarrying } from '../redis/commands/piazza/in-database.ts';
+import type { CommandContext } from '../redis/commands/context.ts';
 import { crossSlot } from '../redis/resp/errors.ts';
 import { isSwapdb } from '../redis/commands/generic/swap.ts';
 import { keysOf } from '../redis/commands/check.ts';
@@ -107,12 +108,14 @@ export const naming = (scripts: readonly NamedText[], routed: Routed | Failure):
 export const atOwner = (routed: Routed): Routed =>
   routed.kind === 'single' || routed.kind === 'split' ? { isForOwner: true, ...routed } : routed;
 
-/** Wraps a routed command so that it runs in `database`, with the given extras. */
-export function routedIn(database: number, routed: Routed, extras: Extras = {}): Routed {
-  if (database === 0 && extras.isNoTouch !== true && extras.mark === undefined) return routed;
-  if (routed.kind !== 'split') return { ...routed, bytes: carrying(database, routed.bytes, extras) };
-  const parts = routed.parts.map((part) => ({ ...part, bytes: carrying(database, part.bytes, extras) }));
-  return { ...routed, parts };
+/** Wraps a routed command so that it runs in the context's database, with its mark and its NO-TOUCH. */
+export function routedIn(context: CommandContext, routed: Routed): Routed {
+  if (!needsCarrying(context)) return routed;
+  if (routed.kind !== 'split') return { ...routed, bytes: carrying(context, routed.bytes) };
+  return {
+    ...routed,
+    parts: routed.parts.map((part) => ({ ...part, bytes: carrying(context, part.bytes) })),
+  };
 }
 
 /** What a key's partition depends on, apart from its name. */

@@ -1,7 +1,6 @@
 /** A client's request for the state machine: checked, assigned to a partition, and with a ticket for its reply. */
-import type { Mark } from '../common/mark.ts';
+import { type CommandContext, DEFAULT_CONTEXT } from '../redis/commands/context.ts';
 import type { Time } from '../redis/keyspace/time.ts';
-import type { User } from '../redis/keyspace/rights.ts';
 import type { Run } from '../redis/commands/registry.ts';
 import type { Key, Partition, Slot } from '../common/ids.ts';
 import type { Reply } from '../common/reply.ts';
@@ -45,14 +44,8 @@ export interface Own {
 export interface ClientCommand extends KeyLocation {
   readonly keys: readonly Key[];
   readonly args: readonly Buffer[];
-  /** The database that the command runs in. The default is 0. */
-  readonly database?: number | undefined;
-  /** The user whose permissions limit the command's scripts. If undefined, they may do everything. */
-  readonly user?: User | undefined;
-  /** `CLIENT NO-TOUCH` */
-  readonly isNoTouch?: boolean | undefined;
-  /** The tag that identifies the command in change notifications (M10). */
-  readonly mark?: Mark | undefined;
+  /** Its user is the one whose permissions limit the command's scripts. */
+  readonly context: CommandContext;
   readonly run: Run | { readonly kind: 'look'; readonly look: Look } | HoldingStep;
   /** Whether a gateway has sent the command, and sends it again after a refusal. */
   readonly isFromGateway?: boolean | undefined;
@@ -92,33 +85,37 @@ export interface Request extends ClientCommand {
 /** The parts of a command that are needed to evaluate a read. */
 export interface ReadCommand extends Pick<
   ClientCommand,
-  | 'partition'
-  | 'slot'
-  | 'keys'
-  | 'args'
-  | 'database'
-  | 'user'
-  | 'isNoTouch'
-  | 'mark'
-  | 'trace'
-  | 'isFromGateway'
+  'partition' | 'slot' | 'keys' | 'args' | 'context' | 'trace' | 'isFromGateway'
 > {
   readonly run: Run;
 }
 
-/** A write to a partition that names no key, and needs no space. */
-export const partitionWrite = (
-  { view }: { readonly view: View | undefined },
+interface ViewHolder {
+  readonly view: View | undefined;
+}
+
+/** A command on a partition that names no key, and needs no space. */
+export const partitionCommand = <Kind extends ClientCommand['run']>(
+  { view }: ViewHolder,
   partition: Partition,
-  write: Write,
-): ClientCommand => ({
+  run: Kind,
+  args: readonly Buffer[] = [],
+): ClientCommand & { readonly run: Kind } => ({
   partition,
   slot: slotsOf(partition, view?.settings.partitions ?? 1).first,
   keys: [],
-  args: [],
-  run: { kind: 'write', write },
+  args,
+  context: DEFAULT_CONTEXT,
+  run,
   grows: false,
 });
+
+export const partitionWrite = (
+  state: ViewHolder,
+  partition: Partition,
+  write: Write,
+  args?: readonly Buffer[],
+): ClientCommand => partitionCommand(state, partition, { kind: 'write', write }, args);
 
 /** Whether the command's sender can run it over several partitions if it turns out to need them (Y1). */
 export const maySpan = ({ isFromGateway }: Pick<ClientCommand, 'isFromGateway'>, run: Run): boolean =>

@@ -8,6 +8,7 @@
  */
 import { Listing, type Reply } from '../../src/common/reply.ts';
 import type { Ticket } from '../../src/redis/resp/reply-queue.ts';
+import { type CommandContext, contextOf, DEFAULT_CONTEXT } from '../../src/redis/commands/context.ts';
 import type { Request } from '../../src/redis/resp/request.ts';
 import { decodeReply, ReplyScanner } from '../../src/redis/resp/scanner.ts';
 import { encodeCommand, encodeReply } from '../../src/redis/resp/writer.ts';
@@ -56,6 +57,8 @@ export class Connection implements DispatcherConnection {
   readonly outputBytes = 0;
   isForReads = false;
   user: DispatcherConnection['user'];
+  isNoTouch = false;
+  #context = DEFAULT_CONTEXT;
   readonly isFromServer = true;
   /** How many commands were answered, or will be. */
   nextReply = 0;
@@ -104,6 +107,10 @@ export class Connection implements DispatcherConnection {
     this.#world = world;
     this.#heard = heard;
     capturable(this);
+  }
+
+  get context(): CommandContext {
+    return (this.#context = contextOf(this, this.#context));
   }
 
   get isClosing(): boolean {

@@ -8,9 +8,9 @@
  */
 import { key, keyElsewhere, APPLIED_OFFSETS } from '../../src/common/ids.ts';
 import { OK } from '../../src/common/reply.ts';
-import { slotsOf } from '../../src/common/slot.ts';
 import type { WriteSet, Effect } from '../../src/redis/keyspace/write-set.ts';
 import { isOpen, type Replica } from '../../src/slave/replication/replica.ts';
+import { partitionWrite } from '../../src/slave/request.ts';
 import { Client, nobody } from '../../src/slave/serving/links/client.ts';
 import { snapshotPart } from '../../src/slave/tables/snapshot-part.ts';
 import type { Cluster } from './cluster.ts';
@@ -45,16 +45,8 @@ export function startRewrites(workload: Workload, cluster: Cluster): void {
 }
 
 function send(slave: SlaveProcess, { partition }: Replica, change: (writeSet: WriteSet) => void): void {
-  const slot = slotsOf(partition, slave.state.view?.settings.partitions ?? 1).first;
   const write = (_: unknown, writeSet: WriteSet): typeof OK => (change(writeSet), OK);
-  const wanted = {
-    partition,
-    slot,
-    keys: [],
-    args: [],
-    run: { kind: 'write', write },
-    grows: false,
-  } as const;
+  const wanted = partitionWrite(slave.state, partition, write);
   slave.process.to(() => slave.commands.data.write(new Client(nobody), wanted));
 }
 

@@ -46,7 +46,7 @@ export class ForwardedWaits {
     this.waits = new OwnerWaits({ ...deps, write: (...call) => this.#writeForWaits(...call) });
   }
 
-  partsOf({ database }: Asker, { spec, args }: Command): readonly Command[] | undefined {
+  partsOf({ context: { database } }: Asker, { spec, args }: Command): readonly Command[] | undefined {
     const { maySpan, sharding } = this.#deps.forwarder;
     const { blocks } = spec;
     if (!maySpan || blocks === undefined) return undefined;
@@ -72,7 +72,7 @@ export class ForwardedWaits {
     }
     if (wait.isPart === true) return this.#waitAsPart(connection, placed.partition, args, wait);
     const outcome = this.#deps.notificationOrder.reported(
-      { mark: connection.mark, reports: 1, isBlocking: true },
+      { mark: connection.context.mark, reports: 1, isBlocking: true },
       true,
       wait.outcome,
     );
@@ -84,18 +84,18 @@ export class ForwardedWaits {
       this.#deps.machine.feed({
         kind: 'commands',
         client: connection.id,
-        commands: [this.#deps.forwarder.routedFor(connection, routed)],
+        commands: [routedIn(connection.context, routed)],
       });
     });
   }
 
   /** A part takes nothing, so it needs no place among its client's commands, and no report for its cache. */
-  #waitAsPart({ database }: Asker, partition: Partition, args: Args, wait: Wait): () => void {
+  #waitAsPart({ context }: Asker, partition: Partition, args: Args, wait: Wait): () => void {
     return this.waits.begin(partition, wait, (id, ticket) => {
       const request = this.#deps.tickets.add(ticket);
       const bytes = encodeCommand(['PIAZZA', 'AWAIT', `${id}`, `${wait.since}`, ...args]);
       const routed = { kind: 'single', request, write: true, isWait: true, partition, bytes } as const;
-      const commands = [routedIn(database, routed, { isNoTouch: true, mark: undefined })];
+      const commands = [routedIn({ ...context, isNoTouch: true, mark: undefined }, routed)];
       this.#deps.machine.feed({ kind: 'commands', client: NO_CLIENT, commands });
     });
   }

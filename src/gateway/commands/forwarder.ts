@@ -4,6 +4,7 @@
  */
 import { traits } from '../../common/replication.ts';
 import { crossSlot } from '../../redis/resp/errors.ts';
+import { needsCarrying } from '../../redis/commands/piazza/in-database.ts';
 import { spansWhenNumbered } from '../../redis/commands/piazza/once.ts';
 import { type CommandSpec, isLabelQuery, runOf } from '../../redis/commands/registry.ts';
 import { EMPTY } from '../../common/util/empty.ts';
@@ -18,7 +19,6 @@ import { isPublish } from '../../redis/frontend/pubsub/transactions.ts';
 import { isScript } from '../../redis/frontend/scripting/script-args.ts';
 import {
   type Client,
-  type DispatcherConnection as Connection,
   type DispatcherOptions,
   type Finish,
   type Dispatcher,
@@ -88,8 +88,8 @@ const UNMARKED = { mark: undefined, reports: 1 };
 
 const isRead = ({ spec }: Queued): boolean => runOf(spec)?.kind === 'read';
 
-const hasNulls = ({ splits }: CommandSpec, { protocol }: Asker): boolean =>
-  splits === 'mget' && protocol === 3;
+const hasNulls = ({ splits }: CommandSpec, { context }: Asker): boolean =>
+  splits === 'mget' && context.protocol === 3;
 
 /** Whether the command has one key, and it and its reply pass the gateway as they are. */
 export const isPlain = (spec: CommandSpec): boolean =>
@@ -129,11 +129,15 @@ export class Forwarder {
     const ticket = (lanes && this.#deps.routes.get(connection.id)?.forwarded(lanes, deferred)) ?? deferred;
     const answered = wrap === undefined ? ticket : wrap(ticket);
     if (this.isStopping) return answered.answer(stopping);
-    const expected = { mark: connection.mark, reports: reportsOf(lanes), isScript: isScript === true };
+    const expected = {
+      mark: connection.context.mark,
+      reports: reportsOf(lanes),
+      isScript: isScript === true,
+    };
     const request = this.#deps.tickets.add(
       this.#deps.notificationOrder.reported(expected, mayWrite(lanes, work), answered),
     );
-    this.#queue(connection, request, lanes && this.routedFor(connection, lanes), work);
+    this.#queue(connection, request, lanes && routedIn(connection.context, lanes), work);
   }
 
   /** In a ring, commands on keys wait for their turn at their connection. */
@@ -154,13 +158,9 @@ export class Forwarder {
     if (this.maySpan) this.#deps.waves.advance(client);
   }
 
-  routedFor({ database, isNoTouch, mark }: Asker, routed: Routed): Routed {
-    return routedIn(database, routed, { isNoTouch, mark });
-  }
-
   /** Encodes a command whose reply differs in RESP3. Slaves answer in RESP2 unless asked for RESP3. */
-  shaped({ protocol }: Pick<Connection, 'protocol'>, args: Args): Buffer {
-    return encodeCommand(protocol === 3 ? ['PIAZZA', 'THREE', ...args] : args);
+  shaped({ context }: Pick<Asker, 'context'>, args: Args): Buffer {
+    return encodeCommand(context.protocol === 3 ? ['PIAZZA', 'THREE', ...args] : args);
   }
 
   /**
@@ -171,16 +171,16 @@ export class Forwarder {
     const { args } = request;
     if (!isOfSearch(spec) && !isLabelQuery(spec))
       return spec.shaped ? { args, raw: this.shaped(connection, args) } : request;
-    const as = inNameOf(connection.user, this.#deps.dispatcher.accounts.names);
+    const as = inNameOf(connection.context.user, this.#deps.dispatcher.accounts.names);
     return { args, raw: this.shaped(connection, [...as, ...args]) };
   }
 
   command(connection: Asker, route: Route | undefined, spec: CommandSpec, request: Request): void {
-    const step = route?.transactionFor({ spec, args: request.args, database: connection.database });
+    const step = route?.transactionFor({ spec, args: request.args, database: connection.context.database });
     if (step === undefined) return this.#onKeys(connection, spec, request);
     // The transaction has one command, and its client gets only that command's reply.
     this.#onStep(connection, step, (ticket) =>
-      onlyReply(connection.protocol === 3 ? withNulls(ticket) : ticket, isScript(spec)),
+      onlyReply(connection.context.protocol === 3 ? withNulls(ticket) : ticket, isScript(spec)),
     );
   }
 
@@ -198,8 +198,8 @@ export class Forwarder {
     const plain = this.#plain;
     if (plain.length === 0) return;
     this.#plain = [];
-    const isAsSent = connection.database === 0 && !connection.isNoTouch;
-    const commands = isAsSent ? plain : plain.map((routed) => this.routedFor(connection, routed));
+    const { context } = connection;
+    const commands = needsCarrying(context) ? plain.map((routed) => routedIn(context, routed)) : plain;
     if (this.#deps.waves.passes(connection.id, commands)) return;
     plain.forEach((routed, place) => {
       const work = this.#plainWork(connection, routed, { raw: routed.bytes, key: routed.key }, NOTHING);
@@ -212,7 +212,7 @@ export class Forwarder {
     return this.#deps.view()?.settings ?? this.#deps.options;
   }
 
-  scopeOf({ database }: Pick<Asker, 'database'>, isWhole = false): RoutingScope {
+  scopeOf({ context: { database } }: Asker, isWhole = false): RoutingScope {
     return { sharding: this.sharding, database, isWhole };
   }
 
@@ -229,7 +229,7 @@ export class Forwarder {
   }
 
   /** The user to whose rights the owner or the conductor must limit a client's scripts, if there is one. */
-  #nameOf({ user }: Asker): string | undefined {
+  #nameOf({ context: { user } }: Asker): string | undefined {
     const name = inNameOf(user, this.#deps.dispatcher.accounts.names).at(-1);
     return typeof name === 'string' ? name : name?.toString('latin1');
   }
@@ -240,14 +240,10 @@ export class Forwarder {
     { raw, key }: { readonly raw: Buffer; readonly key?: Key | undefined },
     commands: readonly Queued[],
   ): Work {
-    const { database, protocol, isNoTouch, mark } = connection;
     return {
       form: 'plain',
       partition: routed.kind === 'single' ? routed.partition : undefined,
-      database,
-      isResp3: protocol === 3,
-      isNoTouch,
-      mark,
+      context: connection.context,
       raw,
       isRead: !isWrite(routed),
       key,
@@ -266,14 +262,10 @@ export class Forwarder {
     more: Partial<Pick<Work, 'scripts' | 'watches' | 'raw' | 'name'>> = {},
   ): Work | undefined {
     if (form === undefined || !this.maySpan) return undefined;
-    const { database, protocol, isNoTouch, mark } = connection;
     return {
       form,
       partition: undefined,
-      database,
-      isResp3: protocol === 3,
-      isNoTouch,
-      mark,
+      context: connection.context,
       raw: more.raw ?? EMPTY,
       isRead: commands.every(isRead),
       key: undefined,
@@ -295,7 +287,7 @@ export class Forwarder {
     const work = this.workOf(
       connection,
       isOfSearch(spec) ? undefined : form,
-      [{ spec, args, database: connection.database }],
+      [{ spec, args, database: connection.context.database }],
       { scripts, raw },
     );
     if (routed === crossSlot && form === undefined) connection.reply(spansWhenNumbered);
@@ -313,17 +305,24 @@ export class Forwarder {
     );
     const work =
       routed === crossSlot
-        ? this.workOf(connection, 'command', [{ spec, args: request.args, database: connection.database }])
+        ? this.workOf(connection, 'command', [
+            { spec, args: request.args, database: connection.context.database },
+          ])
         : undefined;
     if (routed instanceof Failure && work === undefined) return ticket.answer(routed);
     if (this.isStopping) return ticket.answer(stopping);
     const lanes = routed instanceof Failure ? undefined : routed;
     const reported = notificationOrder.reported(
-      { mark: connection.mark, reports: 1, isBlocking: true },
+      { mark: connection.context.mark, reports: 1, isBlocking: true },
       mayWrite(lanes, work),
       (lanes && routes.get(connection.id)?.forwarded(lanes, ticket)) ?? ticket,
     );
-    this.#queue(connection, tickets.add(reported), lanes && this.routedFor(connection, atOwner(lanes)), work);
+    this.#queue(
+      connection,
+      tickets.add(reported),
+      lanes && routedIn(connection.context, atOwner(lanes)),
+      work,
+    );
     this.passOn(connection.id);
   }
 
@@ -331,14 +330,14 @@ export class Forwarder {
     const { args, raw } = request;
     if (isScript(spec)) return this.script(connection, [], { spec, args }, AS_IT_IS);
     // A client's cache needs one report for a command, so its reads are not split.
-    const scope = this.scopeOf(connection, connection.mark !== undefined && this.keepsReadsWhole);
+    const scope = this.scopeOf(connection, connection.context.mark !== undefined && this.keepsReadsWhole);
     const routed = routeCommand(
       this.#deps.tickets.next,
       spec,
       this.encodedFor(connection, spec, request),
       scope,
     );
-    const commands = [{ spec, args, database: connection.database }];
+    const commands = [{ spec, args, database: connection.context.database }];
     const work =
       !this.maySpan || isOfSearch(spec)
         ? undefined
@@ -351,9 +350,9 @@ export class Forwarder {
 
   /** Wraps a ticket so that a reply that comes in parts is reassembled. */
   #gathered(connection: Asker, routed: Routed): TicketWrapper {
-    const { id: client, protocol } = connection;
-    const encode = (args: Args): Buffer => this.shaped({ protocol }, args);
-    const command = this.routedFor(connection, routed);
+    const { id: client, context } = connection;
+    const encode = (args: Args): Buffer => this.shaped({ context }, args);
+    const command = routedIn(connection.context, routed);
     return (ticket) => {
       const next = connection.nextReply;
       const isLatest = (): boolean => connection.nextReply === next;
@@ -362,7 +361,7 @@ export class Forwarder {
   }
 
   transaction(connection: Asker, step: OwnerStep, finish: Finish | undefined): void {
-    this.#onStep(connection, step, forTransaction(finish, connection.protocol));
+    this.#onStep(connection, step, forTransaction(finish, connection.context.protocol));
   }
 
   #onStep(connection: Asker, step: OwnerStep, wrap: TicketWrapper | undefined): void {
@@ -371,7 +370,7 @@ export class Forwarder {
     const work = step.kind === 'execute' ? this.#workOfExec(connection, step, named) : undefined;
     if (work !== undefined && 'spanned' in step) return this.forward(connection, crossSlot, { wrap, work });
     const findsKeys = done.some(({ spec }) => isScript(spec) || spec.kind === 'ring' || isOfSearch(spec));
-    const as = findsKeys ? inNameOf(connection.user, this.#deps.dispatcher.accounts.names) : [];
+    const as = findsKeys ? inNameOf(connection.context.user, this.#deps.dispatcher.accounts.names) : [];
     const encode =
       findsKeys || done.some(({ spec }) => spec.shaped)
         ? (args: Args): Buffer => this.shaped(connection, [...as, ...args])
@@ -407,7 +406,7 @@ export class Forwarder {
     const named = byName(command.args, this.#deps.dispatcher.scripts);
     if (named instanceof Failure) return connection.reply(named);
     const { args } = named;
-    const { database, user } = connection;
+    const { database, user } = connection.context;
     const place = placeOf(command, scripts, {
       database,
       user,

@@ -1,5 +1,6 @@
 /** Encodes the subrequests ("questions") of scatter-gather commands for slaves. */
 import { carrying } from '../../redis/commands/piazza/in-database.ts';
+import { contextIn, DEFAULT_CONTEXT } from '../../redis/commands/context.ts';
 import type { CursorQuestion, KeysQuestion, Question } from '../../redis/commands/scatter-gather.ts';
 import { nameOf } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
@@ -18,7 +19,10 @@ export function commandOf(
     const { name, args, database } = readOf(question);
     return {
       partition,
-      bytes: carrying(database, encodeCommand(['PIAZZA', name.toUpperCase(), ...args])),
+      bytes: carrying(
+        contextIn(DEFAULT_CONTEXT, database),
+        encodeCommand(['PIAZZA', name.toUpperCase(), ...args]),
+      ),
       ...aboutRing,
     };
   }
@@ -30,7 +34,11 @@ export function commandOf(
     return { partition, write: true, bytes: encodeCommand(['PIAZZA', 'FLUSH', `${partition}`, ...only]) };
   }
   const { database, keys } = question;
-  return { partition, write: true, bytes: carrying(database, encodeCommand(['DEL', ...keys])) };
+  return {
+    partition,
+    write: true,
+    bytes: carrying(contextIn(DEFAULT_CONTEXT, database), encodeCommand(['DEL', ...keys])),
+  };
 }
 
 type ReadQuestion = Question & { readonly kind: 'databases' | 'keys' | 'cursor' };

@@ -35,7 +35,7 @@ export const isCheckable = ({ routed, work, isContended }: Item): boolean =>
   !routed.write &&
   !hasLargePart(routed) &&
   work !== undefined &&
-  work.mark === undefined &&
+  work.context.mark === undefined &&
   !isContended &&
   !work.commands.some(mayFollowRule) &&
   (work.form === 'plain' || (work.form === 'command' && !work.commands.some(({ spec }) => mayStray(spec))));
@@ -46,7 +46,7 @@ function partitionsOf({ routed }: Item): readonly Partition[] {
 }
 
 function keysOf({ work }: Item): readonly Key[] {
-  if (work?.key !== undefined) return [keyIn(work.database, work.key)];
+  if (work?.key !== undefined) return [keyIn(work.context.database, work.key)];
   return work?.commands.flatMap(qualifiedKeysOf) ?? [];
 }
 

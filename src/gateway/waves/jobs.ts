@@ -5,6 +5,7 @@ import { partitionOf, partitionOfKey, type Sharding } from '../../common/slot.ts
 import { addAll, addTo } from '../../common/util/add-to.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { keysOf } from '../../redis/commands/check.ts';
+import { contextIn } from '../../redis/commands/context.ts';
 import type { Part } from '../../redis/commands/part.ts';
 import { isPublish } from '../../redis/frontend/pubsub/transactions.ts';
 import { isScript } from '../../redis/frontend/scripting/script-args.ts';
@@ -106,20 +107,12 @@ export function draftOf(works: readonly Work[], sharding: Sharding, hasStrayed: 
   };
 }
 
-function addPieces(pieces: Piece[], { isResp3, isNoTouch, mark }: Work, placed: PlacedCommand): void {
-  const { args, database = 0 } = placed.command;
-  if (placed.split === undefined)
-    pieces.push({
-      partition: placed.partition,
-      database,
-      isResp3,
-      isNoTouch,
-      mark,
-      raw: encodeCommand(args),
-    });
+function addPieces(pieces: Piece[], work: Work, { command, partition, split }: PlacedCommand): void {
+  const { args, database = 0 } = command;
+  const context = contextIn(work.context, database);
+  if (split === undefined) pieces.push({ partition, context, raw: encodeCommand(args) });
   else
-    for (const { partition, bytes } of placed.split.subcommands)
-      pieces.push({ partition, database, isResp3, isNoTouch, mark, raw: bytes });
+    for (const one of split.subcommands) pieces.push({ partition: one.partition, context, raw: one.bytes });
 }
 
 const countPieces = (sum: number, { split }: PlacedCommand): number => sum + (split?.subcommands.length ?? 1);
@@ -160,14 +153,13 @@ function repliesTo(
 }
 
 function replyToSplit(
-  { isResp3 }: Work,
+  { context: { protocol } }: Work,
   { join, subcommands }: SplitCommand,
   nextReply: () => Buffer,
 ): Buffer {
   const replies = subcommands.map(({ places }) => ({ places, raw: nextReply() }));
   const failed = replies.find(({ raw }) => isError(raw));
   if (failed !== undefined) return failed.raw;
-  const protocol = isResp3 ? 3 : 2;
   const reply = joinedReply(join, replies, protocol);
   return reply === undefined ? unreadable : encodeReply(reply, protocol);
 }

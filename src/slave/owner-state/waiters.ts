@@ -5,18 +5,17 @@
  * Waiters exist only in memory, and are dropped when the partition is fenced for a failover or a change of members. The
  * clients' servers then resend the commands with the original blocking times, which preserves the order.
  */
-import type { Mark } from '../../common/mark.ts';
 import { isHidden, type Key, keyIn, type Partition, type Slot } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Instant } from '../../common/time.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import type { BlockingRule } from '../../redis/datatypes/blocking-rule.ts';
+import type { CommandContext } from '../../redis/commands/context.ts';
 import type { Run } from '../../redis/datatypes/row.ts';
 import { type DatabaseMap, isSwap } from '../../redis/keyspace/database-map.ts';
 import type { Effect } from '../../redis/keyspace/entry.ts';
 import type { Protocol } from '../../redis/resp/writer.ts';
-import type { User } from '../../redis/keyspace/rights.ts';
 import { Claim } from './claim.ts';
 import type { WriteSet } from '../../redis/keyspace/write-set.ts';
 import type { Once } from '../log/dedup-table.ts';
@@ -51,10 +50,7 @@ export interface BlockedCommand {
   readonly partition: Partition;
   readonly slot: Slot;
   readonly args: readonly Buffer[];
-  readonly database?: number | undefined;
-  readonly user?: User | undefined;
-  readonly isNoTouch?: boolean | undefined;
-  readonly mark?: Mark | undefined;
+  readonly context: CommandContext;
   readonly run: Run;
 }
 

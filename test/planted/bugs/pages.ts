@@ -68,7 +68,7 @@ export const pages: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/serving/requests/requests.ts',
-        find: 'new WriteSet(readView, request.database, request.user)',
+        find: 'new WriteSet(readView, request.context.database, request.context.user)',
         replace: 'batch.writeSetFor(pendingEntry, request)',
       },
     ],

@@ -7,6 +7,7 @@
 import { invariant } from '../../../src/common/invariant.ts';
 import type { Reply } from '../../../src/common/reply.ts';
 import type { Ticket } from '../../../src/redis/resp/reply-queue.ts';
+import { contextOf, DEFAULT_CONTEXT } from '../../../src/redis/commands/context.ts';
 import type { Request } from '../../../src/redis/resp/request.ts';
 import { encodeCommand, encodeReply } from '../../../src/redis/resp/writer.ts';
 import type { DispatcherConnection } from '../../../src/redis/frontend/session/dispatcher.ts';
@@ -59,6 +60,7 @@ export class DispatcherClient {
     const nextReply = (): number => this.#nextReply;
     const isOpen = (): boolean => !this.#isSuspended && !(this.#isLast && this.#claimed > 0);
     const replies = this.#replies;
+    let context = DEFAULT_CONTEXT;
     this.#dispatcher = dispatcher;
     this.connection = {
       ...fakeSession(id),
@@ -68,6 +70,9 @@ export class DispatcherClient {
       push,
       pushFirst: push,
       pushBefore: push,
+      get context() {
+        return (context = contextOf(this, context));
+      },
       get isOpen() {
         return isOpen();
       },

@@ -18,6 +18,7 @@ import type {
 } from '../../../src/common/view.ts';
 import { interpreter } from './dispatcher-options.ts';
 import { commandOf, runOf } from '../../../src/redis/commands/registry.ts';
+import { DEFAULT_CONTEXT } from '../../../src/redis/commands/context.ts';
 import type { PeerMessage } from '../../../src/slave/peers/messages.ts';
 import { recover } from '../../../src/slave/persistence/recovery.ts';
 import { growOf, isInSync, learningOf, type Replica } from '../../../src/slave/replication/replica.ts';
@@ -327,6 +328,7 @@ export class SlaveBench {
       slot: slotOf(target),
       keys: [target],
       args,
+      context: DEFAULT_CONTEXT,
       run,
       grows: spec?.grows === true,
       from: this,

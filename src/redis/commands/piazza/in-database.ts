@@ -7,7 +7,7 @@
  * command's id for client-side caching (its "mark", `common/mark.ts`).
  */
 import { invariant } from '../../../common/invariant.ts';
-import { type Mark, markIn } from '../../../common/mark.ts';
+import { markIn } from '../../../common/mark.ts';
 import { Failure } from '../../../common/reply.ts';
 import { putBytes, putPart, roomFor } from '../../../common/util/short-copy.ts';
 import type { Request } from '../../resp/request.ts';
@@ -15,19 +15,14 @@ import { lengthAt } from '../../resp/sign.ts';
 import { bulkBytes, encodeCommand, headerBytes, putArgText, putCount } from '../../resp/writer.ts';
 import { databaseFrom } from '../../keyspace/database.ts';
 import { wrongArity } from '../../resp/errors.ts';
+import type { CommandContext } from '../context.ts';
 import { commandOf, type CommandSpec } from '../registry.ts';
 import { isKeyword } from '../../resp/parse/keyword.ts';
 
-/** The options that are sent as suffixes of the database number. */
-export interface Extras {
-  readonly isNoTouch?: boolean | undefined;
-  readonly mark?: Mark | undefined;
-}
+/** The part of a context that `PIAZZA IN` carries. */
+type Scope = Pick<CommandContext, 'database' | 'isNoTouch' | 'mark'>;
 
-export interface Carried extends Request, Extras {
-  readonly database: number;
-  readonly isNoTouch: boolean;
-}
+export type Carried = Request & Scope;
 
 const NO_TOUCH = 'T';
 const MARKED = '@';
@@ -80,13 +75,13 @@ export const WRAPPER_ARGS = 3;
 
 const CR = 0x0d;
 
-/** Wraps a RESP-encoded command in `PIAZZA IN`, if its database or extras require that. */
-export function carrying(
-  database: number,
-  command: Buffer,
-  { isNoTouch = false, mark }: Extras = {},
-): Buffer {
-  if (database === 0 && !isNoTouch && mark === undefined) return command;
+export const needsCarrying = ({ database, isNoTouch, mark }: Scope): boolean =>
+  database !== 0 || isNoTouch || mark !== undefined;
+
+/** Wraps a RESP-encoded command in `PIAZZA IN`, if its context requires that. */
+export function carrying(scope: Scope, command: Buffer): Buffer {
+  if (!needsCarrying(scope)) return command;
+  const { database, isNoTouch, mark } = scope;
   let countEnd = 1;
   while (countEnd < command.length && command[countEnd] !== CR) countEnd += 1;
   const count = lengthAt(command, 1, countEnd);

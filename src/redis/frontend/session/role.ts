@@ -19,6 +19,7 @@ import type { Accounts } from '../../acl/accounts.ts';
 import type { Spectator } from '../pubsub/subscribers.ts';
 import type { BlockingClient, Router } from '../blocking/blocking-command.ts';
 import type { Sharding } from '../../../common/slot.ts';
+import type { CommandContext } from '../../commands/context.ts';
 import type { HotKeys } from '../hot-keys/hot-keys.ts';
 import type { CommandStats } from '../info/command-stats.ts';
 import type { InfoSection } from '../info/info.ts';
@@ -29,6 +30,7 @@ import type { OwnerStep, Transaction, WatchStep } from '../transactions/transact
 import type { DatasetState } from './dataset-state.ts';
 
 export interface DispatcherConnection extends Spectator, BlockingClient, LinkConnection, StoppingClient {
+  readonly context: CommandContext;
   /** Whether the next command may be handled now: the connection has not ended and is not held back. */
   readonly isOpen: boolean;
   /** The memory that the client's state takes between commands. A client that exceeds its limit is disconnected. */

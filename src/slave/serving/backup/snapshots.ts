@@ -79,7 +79,7 @@ const nearlyFull = new Failure('ERR a slave has too little free disk space for a
 const TAKEN = new Simple('TAKEN');
 const SALVAGED = new Simple('SALVAGED');
 
-type Link = Pick<Answering, 'database' | 'reply'>;
+type Link = Pick<Answering, 'context' | 'reply'>;
 
 interface Snapshot {
   readonly name: string;
@@ -131,7 +131,7 @@ export class Snapshots {
       case 'open':
         return this.#begin(link, partition, textOf(name), rest);
       case 'read':
-        return this.#read({ partition, database: link.database }, textOf(name), rest);
+        return this.#read({ partition, database: link.context.database }, textOf(name), rest);
       case 'salvage':
         return this.#salvage(partition, textOf(name));
       case 'rest':

@@ -75,13 +75,13 @@ export class BlockingCommands {
   waiterOf({ connection }: Client, { spec, args }: Command, caller: Caller): Waiter {
     const rule = spec.blocks;
     invariant(rule !== undefined, 'only blocking commands wait');
-    const named = keysIn(connection.database, keysOf(spec, args));
+    const named = keysIn(connection.context.database, keysOf(spec, args));
     const keys: readonly Key[] = [...KeyMap.of(rule.keys?.(named) ?? named).keys()];
     const waiter: Waiter = {
       ticket: this.#data.listen((reply) => this.#onOutcome(waiter, reply)),
       gateway: caller.gateway,
       id: caller.id ?? 0,
-      protocol: connection.protocol,
+      protocol: connection.context.protocol,
       rule,
       group: rule.queue?.(args) ?? rule.type,
       keys,

@@ -43,7 +43,7 @@ export class CommandKeys {
    */
   of(client: Client, spec: CommandSpec, args: readonly Buffer[]): readonly Key[] | undefined {
     const { connection } = client;
-    const { database } = connection;
+    const { database } = connection.context;
     if (spec.group === 'search' && isOfRing(this.#host.state)) {
       if (!needsDocuments(spec.name)) return NO_KEYS;
       connection.reply(NEEDS_GATEWAY.failure);
@@ -61,7 +61,7 @@ export class CommandKeys {
 
   #ofTrialRun(client: Client, args: readonly Buffer[]): readonly Key[] | undefined {
     const { connection } = client;
-    const { database } = connection;
+    const { database } = connection.context;
     const {
       view,
       config: { scripts },

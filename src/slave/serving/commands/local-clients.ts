@@ -15,7 +15,7 @@ import type {
 import { isAuthority } from '../../replication/replica.ts';
 import { mayReadHere } from '../guards/authority.ts';
 import type { BlockingCommands } from './blocking-commands.ts';
-import { Client, nobody } from '../links/client.ts';
+import { Client, clientHearing } from '../links/client.ts';
 import type { DataCommands, DataHost } from '../commands/data-commands.ts';
 import { lookOf } from '../scans/whole-partitions.ts';
 import { PlainReads } from './plain-reads.ts';
@@ -90,7 +90,7 @@ export class LocalClients implements LocalSlave {
       },
       takeInPlace: (input, accept) => {
         const start = input.at;
-        const write = this.#writes.next(input, connection);
+        const write = this.#writes.next(input, connection.context);
         const isTaken = write !== undefined && accept(write.args, input.at - start);
         if (isTaken) data.write(client, write);
         else input.at = start;
@@ -109,10 +109,7 @@ export class LocalClients implements LocalSlave {
       const command = lookOf(host.state, read);
       if (command instanceof Failure) return hear(undefined);
       this.commandCount += 1;
-      data.ask(
-        new Client({ ...nobody, reply: answer, defer: () => ({ ...nobody.defer(), answer }) }),
-        command,
-      );
+      data.ask(clientHearing(answer), command);
     });
   }
 

@@ -9,6 +9,7 @@
  */
 import { KEY_BYTES_MAX } from '../../../common/limits.ts';
 import { set } from '../../../redis/datatypes/string/values.ts';
+import { type CommandContext, contextIn } from '../../../redis/commands/context.ts';
 import { key, keyIn } from '../../../common/ids.ts';
 import { copyOfPart } from '../../../common/util/short-copy.ts';
 import { partitionOf, type Sharding, slotOfKey } from '../../../common/slot.ts';
@@ -40,7 +41,7 @@ export class PlainWrites {
   }
 
   /** Consumes and returns the next command if it is a SET without options, which the user may run. */
-  next(input: Input, session: PlainSession, isFromServer = false): ClientCommand | undefined {
+  next(input: Input, session: CommandContext, isFromServer = false): ClientCommand | undefined {
     const { view, host } = this.#state;
     // Use the normal path if the SET must read the old value (as under `maxmemory`), and the store is not in the page
     // cache: the read may have to wait for the disk.
@@ -57,7 +58,7 @@ export class PlainWrites {
     input.at = next;
     const { bytes, database = session.database } = args;
     const value = copyOfPart(bytes, args.from, args.to);
-    return wantedBy([SHOWN, copyOfPart(bytes, from, to), value], view.settings, database);
+    return wantedBy([SHOWN, copyOfPart(bytes, from, to), value], view.settings, contextIn(session, database));
   }
 
   /** Whether the fast path may set the key just parsed. */
@@ -72,11 +73,11 @@ export class PlainWrites {
 function wantedBy(
   args: readonly [Buffer, Buffer, Buffer],
   sharding: Sharding,
-  database: number,
+  context: CommandContext,
 ): ClientCommand {
   const [, keyBytes] = args;
-  const name = keyIn(database, key(keyBytes));
+  const name = keyIn(context.database, key(keyBytes));
   const slot = slotOfKey(name, sharding);
   const partition = partitionOf(slot, sharding.partitions);
-  return { partition, slot, keys: [name], args, database, run, grows: true };
+  return { partition, slot, keys: [name], args, context, run, grows: true };
 }

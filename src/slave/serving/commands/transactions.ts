@@ -7,6 +7,7 @@
  */
 import { refusalToKeep, memoryOfArguments } from '../../../common/memory/drawing.ts';
 import { runOf } from '../../../redis/commands/registry.ts';
+import { contextIn, DEFAULT_CONTEXT } from '../../../redis/commands/context.ts';
 import { isScript } from '../../../redis/frontend/scripting/script-args.ts';
 import { piecesOf } from '../../../redis/frontend/transactions/packed-commands.ts';
 import { executeOf } from '../../../redis/frontend/transactions/transact-args.ts';
@@ -92,7 +93,7 @@ export class Transactions {
     const [first] = keys;
     if (number === undefined || first === undefined) return client.connection.reply(malformed);
     const watch = Number(number.toString('latin1'));
-    const { database } = client.connection;
+    const { database } = client.connection.context;
     const slot = slotOfKey(key(first), this.#state.view?.settings ?? UNSHARDED, database);
     if (client.order !== undefined) this.#watchers.set(client.order.sender.writer, client);
     this.#watch(client, { kind: 'watch', watch, slot, database, keys });
@@ -153,7 +154,7 @@ export class Transactions {
       return OK;
     };
     const run = { kind: 'read', read, awaitsWrites: true, isWatch: true } as const;
-    this.#data.ask(client, { keys, args, run, grows: false, ...place }, finish);
+    this.#data.ask(client, { keys, args, context: DEFAULT_CONTEXT, run, grows: false, ...place }, finish);
   }
 
   /** A watch that this owner does not remember, as after a failover, counts as changed. */
@@ -183,9 +184,8 @@ export class Transactions {
       // `args` serves to account for the transaction's memory. Script sources are left out, since the connection's
       // script cache (`links/link-scripts.ts`) already holds them.
       args: [EXEC, ...pieces],
-      user: client.user,
-      isNoTouch: client.connection.isNoTouch,
-      mark: client.connection.mark,
+      // Each command has its own database.
+      context: contextIn(client.scriptContext, 0),
       run: {
         kind: 'write',
         write: needingReplicas(

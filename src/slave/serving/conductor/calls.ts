@@ -10,6 +10,7 @@ import { addAll } from '../../../common/util/add-to.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import { below, prng } from '../../../common/util/prng.ts';
 import { type Part, qualifiedKeysOf, runPart } from '../../../redis/commands/part.ts';
+import { type CommandContext, DEFAULT_CONTEXT } from '../../../redis/commands/context.ts';
 import { runOn } from '../../../redis/commands/run.ts';
 import { isLfu } from '../../../common/maxmemory.ts';
 import { CommandError } from '../../../redis/keyspace/command-error.ts';
@@ -18,7 +19,6 @@ import { Lookups } from '../../../redis/keyspace/lookups.ts';
 import type { User } from '../../../redis/keyspace/rights.ts';
 import { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { encodeCommand } from '../../../redis/resp/writer.ts';
-import type { Piece } from '../../../redis/rounds/batches.ts';
 import { concerns, originOf } from '../../../redis/rounds/databases.ts';
 import { interestIn } from '../notifications/command-notifications.ts';
 import { marked } from '../rounds/plain-work.ts';
@@ -31,7 +31,8 @@ import { Borrowed, counterpartOf, MISSING, OWN_KEYS_MAX } from './borrowed.ts';
 import { Setback } from './owners.ts';
 
 /** Who runs a command. */
-export interface Caller extends Pick<Piece, 'mark' | 'isNoTouch'> {
+export interface Caller {
+  readonly context: CommandContext;
   readonly user: User | undefined;
   /** The write set of the script that calls it. */
   readonly script?: WriteSet | undefined;
@@ -99,14 +100,8 @@ export class Calls {
     const { args } = command;
     const database = originOf(borrowed.databases, command.database ?? 0);
     if (database === undefined) return;
-    const piece = {
-      partition,
-      database,
-      isResp3: false,
-      isNoTouch: true,
-      mark: undefined,
-      raw: encodeCommand(args),
-    };
+    const context = { ...DEFAULT_CONTEXT, database, isNoTouch: true };
+    const piece = { partition, context, raw: encodeCommand(args) };
     borrowed.wantedAt(partition).dryRuns.push({ piece, seed });
   }
 
@@ -126,7 +121,7 @@ export class Calls {
     }
   }
 
-  #replyTo(command: Part, seed: number, { user, script, mark, isNoTouch }: Caller): Reply {
+  #replyTo(command: Part, seed: number, { user, script, context }: Caller): Reply {
     const { state, borrowed } = this.sources;
     const keys = qualifiedKeysOf(command);
     this.want(keys, OWN_KEYS_MAX);
@@ -136,7 +131,7 @@ export class Calls {
     const match = command.spec.name === 'keys' ? command.args[1]?.toString('latin1') : undefined;
     const view = new BorrowedView(this.sources, { partition: partitions[0], random: prng(seed), match });
     const writeSet = new WriteSet(view, 0, user);
-    const lookups = (writeSet.lookups = this.#lookupsFor({ mark, isNoTouch, user }));
+    const lookups = (writeSet.lookups = this.#lookupsFor(context));
     writeSet.isInScript = script !== undefined;
     if (script !== undefined) writeSet.limitTo(script.timer());
     borrowed.pagesRead = 0;
@@ -151,7 +146,7 @@ export class Calls {
       throw OF_HIDDEN_RECORDS;
     if (view.order !== undefined && !(reply instanceof Failure)) this.#order(view.order);
     borrowed.change(effects);
-    addAll(this.changes, marked(writeSet.changes, mark));
+    addAll(this.changes, marked(writeSet.changes, context.mark));
     state.host.hits += lookups.hits;
     state.host.misses += lookups.misses;
     return Array.isArray(reply) ? (reply[0] as Reply) : reply; // The write has wrapped the command's own reply.
@@ -175,7 +170,7 @@ export class Calls {
     this.uses = this.uses.after(order);
   }
 
-  #lookupsFor({ mark, isNoTouch }: Caller): Lookups {
+  #lookupsFor({ mark, isNoTouch }: CommandContext): Lookups {
     const { host, maxmemory } = this.sources.state;
     return new Lookups({
       interest: interestIn(host.notifications, mark),

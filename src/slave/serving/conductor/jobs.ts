@@ -22,7 +22,7 @@ import type { Client } from '../links/client.ts';
 import { spelledOut } from '../commands/transactions.ts';
 import type { BatchName, Recalls } from './recalls.ts';
 
-export type UserNamed = (name: string) => Client['connection']['user'];
+export type UserNamed = (name: string) => Client['user'];
 
 export type BatchLink = Client<Answering & { readonly isClosing: boolean }>;
 

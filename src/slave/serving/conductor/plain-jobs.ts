@@ -111,7 +111,7 @@ export class PlainJobs {
   }
 
   #gatherAlone(piece: Piece, replies: Buffer[], into: Results): void {
-    if (piece.mark !== undefined) into.changes.push(ranBy(piece.mark));
+    if (piece.context.mark !== undefined) into.changes.push(ranBy(piece.context.mark));
     this.#gatherPiece(piece, replies, into);
   }
 
@@ -122,7 +122,7 @@ export class PlainJobs {
         replies,
         pieces.map(() => EMPTY),
       );
-    const mark = pieces[0]?.mark;
+    const mark = pieces[0]?.context.mark;
     if (mark !== undefined) into.changes.push(ranBy(mark));
     for (const piece of pieces) {
       const isRefused = this.#gatherPiece(piece, replies, into);

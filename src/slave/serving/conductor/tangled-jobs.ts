@@ -16,7 +16,7 @@ import { isScript } from '../../../redis/frontend/scripting/script-args.ts';
 import { CommandError } from '../../../redis/keyspace/command-error.ts';
 import { Missing } from '../../../redis/keyspace/missing.ts';
 import { WriteSet } from '../../../redis/keyspace/write-set.ts';
-import { encodeReply, weightOf } from '../../../redis/resp/writer.ts';
+import { encodeReply, type Protocol, weightOf } from '../../../redis/resp/writer.ts';
 import type { Piece, Unit } from '../../../redis/rounds/batches.ts';
 import type { KeyUse, TangledWork, WatchCheck } from '../../../redis/rounds/steps.ts';
 import { fingerprintOf } from '../../quarantine/fingerprints.ts';
@@ -160,7 +160,7 @@ export class TangledJobs {
         .map((piece, at) => ({ taken, piece, command: taken.commands[from + at] as Part })); // In bounds.
       const outcome = yield* this.#runWhole(taken, placed, unit);
       const encode = (reply: Reply, at = 0): Buffer =>
-        this.#encoded(reply, placed[at]?.piece.isResp3 === true);
+        this.#encoded(reply, placed[at]?.piece.context.protocol ?? 2);
       if (unit !== undefined)
         instead.push(outcome.instead === undefined ? undefined : encode(outcome.instead));
       addAll(
@@ -180,9 +180,9 @@ export class TangledJobs {
     this.#into.results.set(taken, { kind: 'done', replies, instead });
   }
 
-  #encoded(reply: Reply, isResp3: boolean): Buffer {
+  #encoded(reply: Reply, protocol: Protocol): Buffer {
     this.#calls.sources.borrowed.count(weightOf(reply));
-    return encodeReply(reply, isResp3 ? 3 : 2);
+    return encodeReply(reply, protocol);
   }
 
   /** Runs a command or a transaction. If it is refused as a whole, `instead` is its reply, and nothing has changed. */
@@ -206,7 +206,7 @@ export class TangledJobs {
   }
 
   *#runAll(placed: readonly Placed[], isExec: boolean): Task<readonly Reply[] | Failure> {
-    const mark = placed[0]?.piece.mark;
+    const mark = placed[0]?.piece.context.mark;
     const { changes } = this.#calls;
     const reportAt = changes.length;
     if (mark !== undefined) changes.push(ranBy(mark));
@@ -263,7 +263,7 @@ export class TangledJobs {
       if (scripts.cooldownMs > 0) yield* this.#calls.coolDown();
       const began = scripts.cooldown.begin();
       const reply = this.#guarded(args, () =>
-        this.#calls.run(command, { user: taken.user, mark: piece.mark, isNoTouch: piece.isNoTouch }),
+        this.#calls.run(command, { user: taken.user, context: piece.context }),
       );
       scripts.cooldown.end(began);
       if (!(reply instanceof Missing || reply instanceof Interruption)) return reply;
@@ -292,8 +292,7 @@ export class TangledJobs {
         timeMs: timeLimitMsOf(state),
         errors: state.view?.settings.scriptErrors,
         refusalToGrow: isReadOnly(refusalToGrow) ? undefined : refusalToGrow,
-        run: (call, own) =>
-          this.#call(call, { user, script: own, mark: piece.mark, isNoTouch: piece.isNoTouch }, guesses),
+        run: (call, own) => this.#call(call, { user, script: own, context: piece.context }, guesses),
       });
       this.#scripts.push(writeSet);
       const outcome = yield* this.#resumeToEnd(args, script);

@@ -4,6 +4,7 @@
  * Deletions take the normal write path.
  */
 import { flush } from '../../../redis/commands/generic/flush-command.ts';
+import { contextIn, DEFAULT_CONTEXT } from '../../../redis/commands/context.ts';
 import type { ScatterGather, Question } from '../../../redis/commands/scatter-gather.ts';
 import { commandOf, runOf } from '../../../redis/commands/registry.ts';
 import { fault, refusalIn } from '../../../common/fault.ts';
@@ -13,7 +14,7 @@ import { Failure, type Reply } from '../../../common/reply.ts';
 import { slotOf } from '../../../common/slot.ts';
 import type { Instant } from '../../../common/time.ts';
 import { isOwnerNow } from '../guards/authority.ts';
-import { Client, nobody } from '../links/client.ts';
+import { clientHearing } from '../links/client.ts';
 import { unlessDamaged } from '../guards/damage-replies.ts';
 import type { DataCommands } from '../commands/data-commands.ts';
 import { CLUSTERDOWN } from '../../replication/history.ts';
@@ -170,7 +171,7 @@ function ask(deps: ScatterGatherDeps, question: Question, hear: (reply: Reply) =
     return hear(replyOf(state, question, deps.now(), deps.since));
   // If another slave owns the partition by now, there is nothing left to delete here.
   const answer = (reply: Reply): void => hear(isMoved(reply) ? Number(question.kind === 'flush') : reply);
-  const client = new Client({ ...nobody, reply: answer, defer: () => ({ ...nobody.defer(), answer }) });
+  const client = clientHearing(answer);
   if (question.kind === 'indexes') return data.write(client, catalogFlush(state));
   data.write(client, question.kind === 'flush' ? emptyingWrite(state, question) : deletionOf(question));
 }
@@ -182,7 +183,7 @@ function deletionOf({ partition, database, keys }: Question & { readonly kind: '
   const names = keys.map((name) => keyIn(database, key(name)));
   return {
     args: [DEL, ...keys],
-    database,
+    context: contextIn(DEFAULT_CONTEXT, database),
     run,
     grows: false,
     partition,

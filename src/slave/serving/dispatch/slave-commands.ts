@@ -103,11 +103,8 @@ interface Taking {
 }
 
 /** A stand-in client for a single command, whose reply goes to `ticket`. */
-function askerFor({ connection }: SlaveClient, ticket: Ticket): Client {
-  const { database, protocol, user, isNoTouch, mark } = connection;
-  const reply = (result: Reply): void => ticket.answer(result);
-  return new Client({ ...nobody, database, protocol, user, isNoTouch, mark, reply, defer: () => ticket });
-}
+const askerFor = ({ connection: { context } }: SlaveClient, ticket: Ticket): Client =>
+  new Client({ ...nobody, context, reply: (reply) => ticket.answer(reply), defer: () => ticket });
 
 export class SlaveCommands implements RoleCommands<SlaveClient> {
   readonly dispatcher: Dispatcher<SlaveClient>;
@@ -250,7 +247,7 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
     const client = this.dispatcher.passing(connection);
     if (client === undefined || connection.isForReads) return false;
     const start = input.at;
-    const write = this.#plainWrites.next(input, connection, client.isServer);
+    const write = this.#plainWrites.next(input, connection.context, client.isServer);
     if (write === undefined) return false;
     connection.accept(write.args, input.at - start);
     this.dispatcher.passed(client, 1, 'set');

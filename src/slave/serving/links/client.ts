@@ -1,6 +1,7 @@
 /** A slave's per-connection state for commands on keys (`commands/data-commands.ts`). */
 import type { CommandSpec } from '../../../redis/commands/registry.ts';
 import type { Ticket } from '../../../redis/resp/reply-queue.ts';
+import { type CommandContext, DEFAULT_CONTEXT } from '../../../redis/commands/context.ts';
 import type { Protocol } from '../../../redis/resp/writer.ts';
 import type { Finish } from '../../../redis/frontend/session/dispatcher.ts';
 import type { Answering } from '../../../redis/frontend/session/local-slave.ts';
@@ -8,7 +9,7 @@ import { Transaction } from '../../../redis/frontend/transactions/transaction.ts
 import type { User } from '../../../redis/keyspace/rights.ts';
 import { OWN_CLIENT, SERVER } from '../../../redis/acl/user.ts';
 import type { Key, Partition } from '../../../common/ids.ts';
-import type { Failure } from '../../../common/reply.ts';
+import type { Failure, Reply } from '../../../common/reply.ts';
 import { GroupWriter } from '../../../common/commit-group.ts';
 import type { LinkLane, LinkOrder, Ordered } from './link-order.ts';
 import { LinkScripts } from './link-scripts.ts';
@@ -54,7 +55,7 @@ export class Client<Connection extends Answering = Answering> {
 
   /** The user that the client's scripts and transactions run as. */
   get user(): User | undefined {
-    const { user } = this.connection;
+    const { user } = this.connection.context;
     return this.userAs(user === SERVER && !this.isServer ? OWN_CLIENT : user);
   }
 
@@ -65,8 +66,12 @@ export class Client<Connection extends Answering = Answering> {
     return this.mayFlush ? { mayFlush: true, ...(user ?? SERVER) } : user;
   }
 
-  userFor({ group }: CommandSpec): User | undefined {
-    return group === 'scripting' ? this.user : this.connection.user;
+  contextFor({ group }: CommandSpec): CommandContext {
+    return group === 'scripting' ? this.scriptContext : this.connection.context;
+  }
+
+  get scriptContext(): CommandContext {
+    return { ...this.connection.context, user: this.user };
   }
 }
 
@@ -87,12 +92,15 @@ export interface InFlight extends Request, Ordered {
 /** A dummy connection that discards its replies. */
 export const nobody: Answering = {
   readOnly: false,
-  database: 0,
-  protocol: 2,
+  context: DEFAULT_CONTEXT,
   nextReply: 0,
   reply: () => undefined,
   defer: () => ({ answer: () => undefined, answerRaw: () => undefined }),
 };
+
+/** A stand-in client for commands of this process, whose replies go to `answer`. */
+export const clientHearing = (answer: (reply: Reply) => void): Client =>
+  new Client({ ...nobody, reply: answer, defer: () => ({ ...nobody.defer(), answer }) });
 
 /** Runs `then` when all of the client's commands are answered. */
 export function whenIdle({ pending, afterwards }: Client, then: () => void): void {

@@ -7,6 +7,7 @@ import { Failure } from '../../../common/reply.ts';
 import { slotOf, UNSHARDED, partitionOfKey } from '../../../common/slot.ts';
 import type { Prng } from '../../../common/util/prng.ts';
 import { slotOfKeys } from '../../../redis/commands/check.ts';
+import { DEFAULT_CONTEXT } from '../../../redis/commands/context.ts';
 import { type Run, runOf } from '../../../redis/commands/registry.ts';
 import { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { CommandError } from '../../../redis/keyspace/command-error.ts';
@@ -78,7 +79,7 @@ function dryRun(
     if (awaited !== undefined || (left -= 1) < 0) throw STOP;
   };
   readView.dryRun = { random: NO_CHANCE, beforeFind };
-  const reading = { partition, slot: slotOf(keys[0] as Key), keys, args, run }; // `keys` is not empty.
+  const reading = { partition, slot: slotOf(keys[0] as Key), keys, args, context: DEFAULT_CONTEXT, run }; // `keys` is not empty.
   unlessBroken(state.host, table, () => runInPart(state, new WriteSet(readView, database), reading));
   return awaited;
 }

@@ -88,12 +88,12 @@ function readTable(
   reading: ReadCommand,
   { now, wall }: Timed,
 ): Reply | 'later' {
-  const { database, user } = reading;
+  const { database, user } = reading.context;
   const isOwner = replica.role.kind === 'owner';
   const at = isOwner ? ownersTime(replica, { now, wall }) : clockOf(replica, now);
   const readView = new PartitionReadView(state, replica, timeOf(at, wall), 'committed');
   const writeSet = new WriteSet(readView, database, user);
-  writeSet.lookups = lookupsFor(state, replica, now, reading);
+  writeSet.lookups = lookupsFor(state, replica, now, reading.context);
   readView.begin(maySpan(reading, reading.run));
   const reply = runInPart(state, writeSet, reading);
   if (readView.hasSpanned) {
@@ -142,15 +142,12 @@ export const readingOf = ({
   slot,
   keys,
   args,
-  database,
-  user,
-  isNoTouch,
-  mark,
+  context,
   trace,
   isFromGateway,
 }: ClientCommand): ReadCommand => {
   invariant(run.kind === 'read' || run.kind === 'look', 'only reads are asked');
   const asked: Run =
     run.kind === 'read' ? run : { kind: 'read', read: (_, data) => run.look(data), awaitsLocks: true };
-  return { partition, slot, keys, args, database, user, isNoTouch, mark, trace, isFromGateway, run: asked };
+  return { partition, slot, keys, args, context, trace, isFromGateway, run: asked };
 };

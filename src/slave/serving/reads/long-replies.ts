@@ -57,7 +57,8 @@ export function announceParts(
   now: Instant,
 ): Reply {
   const { config, longReplies, host } = state;
-  const { database, user, run } = reading;
+  const { run } = reading;
+  const { database, user } = reading.context;
   if (longReplies.open.size >= REPLIES_MAX)
     return evaluate(state, new WriteSet(readView, database, user), run, reading);
   longReplies.count += 1;

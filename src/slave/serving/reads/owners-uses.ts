@@ -6,8 +6,8 @@ import { isLfu } from '../../../common/maxmemory.ts';
 import { scaledToMemory } from '../../../common/memory/limits.ts';
 import type { Instant } from '../../../common/time.ts';
 import { fnv1a } from '../../../common/util/hash.ts';
-import type { Extras } from '../../../redis/commands/piazza/in-database.ts';
 import { Lookups } from '../../../redis/keyspace/lookups.ts';
+import type { CommandContext } from '../../../redis/commands/context.ts';
 import { isOpen, type Replica } from '../../replication/replica.ts';
 import { interestIn } from '../notifications/command-notifications.ts';
 import type { State } from '../../state.ts';
@@ -46,7 +46,7 @@ export function lookupsFor(
   state: State,
   replica: Replica,
   now: Instant,
-  { isNoTouch = false, mark }: Extras,
+  { isNoTouch, mark }: CommandContext,
 ): Lookups {
   return new Lookups({
     interest: interestIn(state.host.notifications, mark),

@@ -288,7 +288,7 @@ function attempt(
 const lookupsOfWrite = (state: State, replica: Replica, request: Request): WriteSet['lookups'] =>
   request.run.kind === 'write' && request.run.step !== undefined
     ? undefined
-    : lookupsFor(state, replica, state.host.now, request);
+    : lookupsFor(state, replica, state.host.now, request.context);
 
 function countLookupsOf(state: State, { lookups }: WriteSet): void {
   if (lookups !== undefined) countLookups(state, lookups);
@@ -305,7 +305,7 @@ function evaluateNew(
   invariant(run.kind === 'write', 'reads are evaluated elsewhere');
   const dedupTable = dedupTableOf(replica);
   const pendingEntry = batch.pendingEntry(replica);
-  const writeSet = batch.writeSetFor(pendingEntry, request);
+  const writeSet = batch.writeSetFor(pendingEntry, request.context);
   writeSet.lookups = lookupsOfWrite(state, replica, request);
   pendingEntry.readView.begin(maySpan(request, run), run.step === undefined);
   const found = replyOf(state, replica, writeSet, request);
@@ -409,9 +409,9 @@ function evaluateRead(
 ): Waiting | Failure | undefined {
   const pendingEntry = batch.pendingEntry(replica);
   const { readView } = pendingEntry;
-  const writeSet = new WriteSet(readView, request.database, request.user);
+  const writeSet = new WriteSet(readView, request.context.database, request.context.user);
   const reading = readingOf(request);
-  writeSet.lookups = lookupsFor(state, replica, state.host.now, request);
+  writeSet.lookups = lookupsFor(state, replica, state.host.now, request.context);
   // A WATCH must not begin before the lock's end, which would count as a write.
   const watched = reading.run.kind === 'read' && reading.run.isWatch === true ? request.keys : [];
   const named = lockAmong(

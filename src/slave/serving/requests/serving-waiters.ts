@@ -165,8 +165,8 @@ function serve(serving: Serving, waiter: Waiter, ready: Key): boolean {
   if (blocked === undefined) return true;
   const { among, command } = blocked;
   if (among.wokenBefore(waiter, ready).size > 0) return false;
-  const writeSet = batch.writeSetFor(pendingEntry, command);
-  writeSet.lookups = lookupsFor(state, pendingEntry.replica, state.host.now, command);
+  const writeSet = batch.writeSetFor(pendingEntry, command.context);
+  writeSet.lookups = lookupsFor(state, pendingEntry.replica, state.host.now, command.context);
   pendingEntry.readView.begin(false);
   const reply = duringMove(state, writeSet, evaluate(state, writeSet, command.run, command));
   if (pendingEntry.readView.lockMetBy(writeSet, command.run) !== undefined) return among.postpone(ready);

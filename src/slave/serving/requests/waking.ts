@@ -107,7 +107,7 @@ export class Waking {
     return true;
   }
 
-  #restAfter(woken: Iterable<Waiter>, { database }: BlockedCommand): WriteSet {
+  #restAfter(woken: Iterable<Waiter>, { context: { database } }: BlockedCommand): WriteSet {
     const { readView } = this.#pendingEntry;
     const rest = new WriteSet(readView, database);
     readView.begin(false, false);

@@ -8,11 +8,11 @@ import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { key, type Partition } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
-import { partitionOf, slotsOf } from '../../../common/slot.ts';
+import { partitionOf } from '../../../common/slot.ts';
 import type { PartitionRead } from '../../../redis/frontend/session/local-slave.ts';
 import type { State } from '../../state.ts';
 import { cursorPageOf, pageAtCursor } from './cursors.ts';
-import type { ClientCommand, Look } from '../../request.ts';
+import { type ClientCommand, type Look, partitionCommand } from '../../request.ts';
 import { badPlace, databasesIn, type KeysPage, keysPageOf, type Page, pageOf } from './scan.ts';
 
 /** Parses a subcommand into the command that reads its partition. */
@@ -23,8 +23,7 @@ export function lookOf(state: State, asked: PartitionRead): ClientCommand | Fail
   if (partition instanceof Failure) return partition;
   const look = questions[asked.name](state, partition, asked);
   if (look instanceof Failure) return look;
-  const slot = slotsOf(partition, partitions ?? 1).first;
-  return { args, keys: [], run: { kind: 'look', look }, grows: false, partition, slot };
+  return partitionCommand(state, partition, { kind: 'look', look }, args);
 }
 
 type Question = (state: State, partition: Partition, asked: PartitionRead) => Look | Failure;

@@ -10,6 +10,7 @@ import type { Instant } from '../../../common/time.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { decoded, encoded } from '../../../common/wire/layout.ts';
 import type { Read } from '../../../redis/keyspace/data.ts';
+import { DEFAULT_CONTEXT } from '../../../redis/commands/context.ts';
 import { isSwap } from '../../../redis/keyspace/database-map.ts';
 import { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { keptArgs } from '../../../redis/resp/kept-args.ts';
@@ -31,7 +32,7 @@ import type { Replica } from '../../replication/replica.ts';
 import { unlessBroken } from '../../replication/table-damage.ts';
 import type { DataCommands, DataHost } from '../commands/data-commands.ts';
 import type { Conductor } from '../conductor/conductor.ts';
-import { Client, nobody } from '../links/client.ts';
+import { type Client, clientHearing } from '../links/client.ts';
 import { ownersTime, readHere } from '../reads/committed-reads.ts';
 import { isConfirmedOwner, isOwnerNow } from '../guards/authority.ts';
 import { refusalForDamage } from '../guards/damage-replies.ts';
@@ -233,7 +234,7 @@ export class ShareCommands {
       if (reply instanceof Failure) failure = reply;
       if ((left -= 1) === 0) then(failure);
     };
-    const asker = new Client({ ...nobody, reply: answer, defer: () => ({ ...nobody.defer(), answer }) });
+    const asker = clientHearing(answer);
     asker.isServer = true;
     if (left === 0) then();
     for (const [partition, time] of lapses)
@@ -268,6 +269,7 @@ const readOf = (
   slot: slotsOf(partition, partitions).first,
   keys: [],
   args: [RESUME],
+  context: DEFAULT_CONTEXT,
   run: { kind: 'read', read: ((_, writeSet: WriteSet) => read(writeSet)) as Read }, // A read gets a write set too.
 });
 

@@ -13,8 +13,8 @@ import {
   TRANSACTIONS,
 } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
-import { slotsOf } from '../../../common/slot.ts';
 import { databaseFrom } from '../../../redis/keyspace/database.ts';
+import { contextIn } from '../../../redis/commands/context.ts';
 import { checksum } from '../../../common/util/checksum.ts';
 import {
   type FlushQuestion,
@@ -32,7 +32,7 @@ import { leavesNoKey, type PartitionKeys } from '../../../redis/keyspace/flush-p
 import type { Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
 import { latestOf } from '../reads/read-view.ts';
-import type { ClientCommand } from '../../request.ts';
+import { type ClientCommand, partitionWrite } from '../../request.ts';
 import { keptOf } from '../../../redis/rounds/records.ts';
 import { catalogOf, outlastsFlush } from '../../../redis/search/catalog.ts';
 
@@ -55,18 +55,13 @@ const FLUSH = [Buffer.from('flush')];
 const FEW = { records: PAGE_KEYS, bytes: 1 << 20 };
 
 /** The write that flushes `database`, or all databases if that is undefined. */
-export const flushWrite = (
-  state: State,
-  partition: Partition,
-  database: number | undefined,
-): ClientCommand => ({
-  partition,
-  slot: slotsOf(partition, state.view?.settings.partitions ?? 1).first,
-  keys: [],
-  args: FLUSH,
-  run: { kind: 'write', write: (_, writeSet) => Number(replaceTable(state, partition, writeSet, database)) },
-  grows: false,
-});
+export const flushWrite = (state: State, partition: Partition, database: number | undefined): ClientCommand =>
+  partitionWrite(
+    state,
+    partition,
+    (_, writeSet) => Number(replaceTable(state, partition, writeSet, database)),
+    FLUSH,
+  );
 
 /** Like `flushWrite`, but with a single partition a few keys are deleted without starting a new table. */
 export function emptyingWrite(
@@ -81,7 +76,7 @@ export function emptyingWrite(
   };
   return {
     ...wanted,
-    database: database ?? 0,
+    context: contextIn(wanted.context, database ?? 0),
     run: {
       kind: 'write',
       write: (_, writeSet) =>

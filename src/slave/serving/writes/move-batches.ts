@@ -14,7 +14,6 @@
 import { key, type Key, keyElsewhere, APPLIED_OFFSETS, keyIn } from '../../../common/ids.ts';
 import { failedInBatch, mismatchText, type MoveStage } from '../../../common/move.ts';
 import { Failure, isList, OK, type Reply } from '../../../common/reply.ts';
-import { slotsOf } from '../../../common/slot.ts';
 import { filterIsFull } from '../../../redis/datatypes/bloom/adding.ts';
 import { checkCommand, keysOf } from '../../../redis/commands/check.ts';
 import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
@@ -27,7 +26,7 @@ import { isScript } from '../../../redis/frontend/scripting/script-args.ts';
 import { type Unchecked, uncheckedIn } from '../../../redis/frontend/transactions/packed-commands.ts';
 import { refusalOfMissingPath } from '../../../redis/datatypes/json/missing-paths.ts';
 import type { State } from '../../state.ts';
-import type { ClientCommand } from '../../request.ts';
+import { type ClientCommand, partitionCommand } from '../../request.ts';
 import { clearSome } from './move-clearing.ts';
 
 const APPLY = Buffer.from('APPLY');
@@ -52,14 +51,9 @@ export function batchWrite(state: State, args: readonly Buffer[]): ClientCommand
   const { partition, pieces } = batch;
   // A move waits for earlier writes by reading the applied offset, and a seal may hold such a write (Y5).
   const awaitsLocks = batch.from === batch.to;
-  return {
-    partition,
-    slot: slotsOf(partition, partitions ?? 1).first,
-    keys: [],
-    args: [APPLY, ...args],
-    run: { kind: 'write', isLocal: true, awaitsLocks, write: (_, writeSet) => apply(state, batch, writeSet) },
-    grows: pieces.length > 0,
-  };
+  const write = (_: unknown, writeSet: WriteSet): Reply => apply(state, batch, writeSet);
+  const run = { kind: 'write', isLocal: true, awaitsLocks, write } as const;
+  return { ...partitionCommand(state, partition, run, [APPLY, ...args]), grows: pieces.length > 0 };
 }
 
 function apply(state: State, batch: Batch, writeSet: WriteSet): Reply {

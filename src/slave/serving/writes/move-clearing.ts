@@ -5,7 +5,6 @@
 import { databaseOf, isHidden, type Key, type Partition } from '../../../common/ids.ts';
 import { mismatchText } from '../../../common/move.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
-import { slotsOf } from '../../../common/slot.ts';
 import { type Batch, clearingIn } from '../../../redis/commands/piazza/batch.ts';
 import type { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { flushCatalog } from '../../../redis/search/catalog.ts';
@@ -13,7 +12,7 @@ import { CLUSTERDOWN } from '../../replication/history.ts';
 import type { Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
 import { costOfKey } from '../../tables/expired.ts';
-import type { ClientCommand } from '../../request.ts';
+import { type ClientCommand, partitionWrite } from '../../request.ts';
 import { committedOf } from '../scans/scan.ts';
 
 /** The number of short keys that one call deletes, which takes a few milliseconds. */
@@ -24,15 +23,7 @@ export function clearingWrite(state: State, args: readonly Buffer[]): ClientComm
   const partitions = state.view?.settings.partitions;
   const clearing = clearingIn(args, partitions);
   if (clearing instanceof Failure) return clearing;
-  const { partition } = clearing;
-  return {
-    partition,
-    slot: slotsOf(partition, partitions ?? 1).first,
-    keys: [],
-    args,
-    run: { kind: 'write', write: (_, writeSet) => clear(state, clearing, writeSet) },
-    grows: false,
-  };
+  return partitionWrite(state, clearing.partition, (_, writeSet) => clear(state, clearing, writeSet), args);
 }
 
 function clear(state: State, { id, partition }: Pick<Batch, 'id' | 'partition'>, writeSet: WriteSet): Reply {

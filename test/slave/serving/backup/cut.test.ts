@@ -53,7 +53,7 @@ class Backup {
     const read = async (_, name, from, database) => {
       let reply;
       const args = ['READ', '0', name, ...from].map((arg) => Buffer.from(arg));
-      this.scene.slave.snapshots.take({ database, reply: (given) => (reply = given) }, args);
+      this.scene.slave.snapshots.take({ context: { database }, reply: (given) => (reply = given) }, args);
       if (reply.text !== 'WAIT') return pageOf(reply);
       this.scene.say();
       return read(_, name, from, database);

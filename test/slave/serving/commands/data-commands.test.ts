@@ -2,6 +2,7 @@
 import { expect } from 'chai';
 
 import { commandOf } from '../../../../src/redis/commands/registry.ts';
+import { DEFAULT_CONTEXT } from '../../../../src/redis/commands/context.ts';
 import { uncertain, type Uncertainty } from '../../../../src/common/fault.ts';
 import { invariant } from '../../../../src/common/invariant.ts';
 import { OK, type Reply } from '../../../../src/common/reply.ts';
@@ -35,6 +36,7 @@ class Scene {
   readonly #data: DataCommands;
   readonly #client = new Client({
     readOnly: false,
+    context: DEFAULT_CONTEXT,
     nextReply: 0,
     reply: (reply) => void this.heard.push(textOf(reply)),
     defer: () => ({ answer: (reply) => void this.heard.push(textOf(reply)) }),

@@ -6,6 +6,7 @@ import { invariant } from '../../../../src/common/invariant.ts';
 import { slotOf } from '../../../../src/common/slot.ts';
 import { instant, stamp } from '../../../../src/common/time.ts';
 import { commandOf, runOf } from '../../../../src/redis/commands/registry.ts';
+import { DEFAULT_CONTEXT } from '../../../../src/redis/commands/context.ts';
 import { takesPages } from '../../../../src/slave/persistence/page-budget.ts';
 import { movedToOwner, refusalOf } from '../../../../src/slave/serving/guards/authority.ts';
 import { readCommitted } from '../../../../src/slave/serving/reads/committed-reads.ts';
@@ -47,7 +48,7 @@ function readNow(bench: SlaveBench, name: string): string {
   invariant(run !== undefined, 'GET reads');
   const reply = readCommitted(
     bench.state,
-    { partition: P, slot: slotOf(K1), keys: [key(args[1])], args, run },
+    { partition: P, slot: slotOf(K1), keys: [key(args[1])], args, context: DEFAULT_CONTEXT, run },
     { now: instant(bench.now), wall: stamp(WALL_AT_START + bench.now) },
   );
   return reply === 'later' ? reply : textOf(reply);

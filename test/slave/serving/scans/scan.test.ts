@@ -1,5 +1,6 @@
 /** How many keys a slave counts, for DBSIZE. */
 import { expect } from 'chai';
+import { contextIn, DEFAULT_CONTEXT } from '../../../../src/redis/commands/context.ts';
 
 import { key, keyIn } from '../../../../src/common/ids.ts';
 import { instant } from '../../../../src/common/time.ts';
@@ -72,4 +73,7 @@ describe('a partition', () => {
 });
 
 const inDatabase = (bench: SlaveBench, name: string, database: number): Request =>
-  bench.request(`SET ${name} x`, { database, keys: [keyIn(database, key(Buffer.from(name)))] });
+  bench.request(`SET ${name} x`, {
+    context: contextIn(DEFAULT_CONTEXT, database),
+    keys: [keyIn(database, key(Buffer.from(name)))],
+  });
