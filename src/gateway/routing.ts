@@ -1,16 +1,15 @@
 /**
- * Routing: finds the partitions that a command concerns.
+ * Decides a command's way, its *plan*, from the partitions that it concerns.
  *
  *    GET k            ► one partition; the bytes are forwarded unchanged
  *    MGET a b c       ► a subcommand for each partition (`split-commands.ts`)
- *    MSET a 1 b 2     ► CROSSSLOT if a and b are in different partitions, for which `waves/` makes a job
+ *    MSET a 1 b 2     ► a round, if a and b are in different partitions (`waves/`)
  *
  * Finding each partition's owner is left to the gateway's state machine.
  */
 import { holderIn } from '../common/message/snapshot.ts';
 import { carrying, needsCarrying } from '../redis/commands/piazza/in-database.ts';
 import type { CommandContext } from '../redis/commands/context.ts';
-import { crossSlot } from '../redis/resp/errors.ts';
 import { isSwapdb } from '../redis/commands/generic/swap.ts';
 import { keysOf } from '../redis/commands/check.ts';
 import { partitionIn } from '../redis/resp/parse/partition-args.ts';
@@ -95,11 +94,16 @@ export type Routed =
 
 export type Single = Routed & { readonly kind: 'single' };
 
+/** The plan of a command that only the conductor can run, as a part of a job. */
+export const ROUND = { kind: 'round' } as const;
+
+export type Plan = Routed | typeof ROUND;
+
 export const isWrite = (routed: Routed): boolean => 'write' in routed && routed.write;
 
 /** Attaches the scripts that a routed command refers to. */
-export const naming = (scripts: readonly NamedText[], routed: Routed | Failure): Routed | Failure =>
-  routed instanceof Failure || routed.kind !== 'single' ? routed : { scripts, ...routed };
+export const naming = (scripts: readonly NamedText[], plan: Plan): Plan =>
+  plan.kind === 'single' ? { scripts, ...plan } : plan;
 
 /**
  * Restricts a command to the partition's owner. A blocked client's retry needs this: the client is woken by a change at
@@ -128,19 +132,20 @@ export interface RoutingScope {
 }
 
 /**
- * Routes a command of kind `read` or `write` that has passed `checkCommand`. If given, `command.keys` decides where the
+ * Plans a command on data that has passed `checkCommand`. If given, `command.keys` decides where the
  * command runs; this serves commands that name no keys. The reply will carry the number `request`.
  */
-export function routeCommand(
+export function planOf(
   request: number,
   spec: CommandSpec,
   command: Request & { readonly keys?: readonly Key[] },
   scope: RoutingScope,
-): Routed | Failure {
+): Plan | Failure {
   const only = command.args[spec.onlyKey];
   if (spec.onlyKey > 0 && only !== undefined)
     return routeToKey(request, spec, { raw: command.raw, key: key(only) }, scope);
-  return routeBySlots(request, spec, command, scope);
+  if (spec.kind === 'ring' && scope.sharding.partitions > 1) return ROUND;
+  return planBySlots(request, spec, command, scope);
 }
 
 export interface OnOneKey extends Pick<Request, 'raw'> {
@@ -154,28 +159,28 @@ export const routeToKey = (
   { sharding, database }: RoutingScope,
 ): Single => single(request, spec, command, partitionOfKey(command.key, sharding, database));
 
-function routeBySlots(
+function planBySlots(
   request: number,
   spec: CommandSpec,
   command: Request & { readonly keys?: readonly Key[] },
   { sharding, database, isWhole }: RoutingScope,
-): Routed | Failure {
+): Plan | Failure {
   const { partitions } = sharding;
   const slots = slotsOfCommand(spec, command, sharding, database);
   if ((partitions === 1 && isOnOnlyPartition(spec)) || spec.group === 'search')
     return atOwner(single(request, spec, command, partitionOf(slotAt(0), 1)));
-  if (isSwapdb(spec)) return crossSlot;
+  if (isSwapdb(spec)) return ROUND;
   const [slot] = slots;
   if (slot === undefined) return refusalWithoutKeys(spec, command.args);
   if (slots.every((other) => areTogether(other, slot, partitions)))
     return single(request, spec, command, partitionOf(slot, partitions));
-  if (spec.splits === undefined || spec.kind === 'write' || isWhole === true) return crossSlot;
+  if (spec.splits === undefined || spec.kind === 'write' || isWhole === true) return ROUND;
   const split = splitOf(
     spec.name,
     command.args,
     slots.map((one) => partitionOf(one, partitions)),
   );
-  if (split === undefined) return crossSlot;
+  if (split === undefined) return ROUND;
   return { kind: 'split', request, write: false, form: { kind: split.join }, parts: split.subcommands };
 }
 
@@ -214,13 +219,14 @@ const single = (
   key: command.key,
 });
 
-/** Routes a step of a transaction (`transact-args.ts`). */
-export function routeStep(
+/** Plans a step of a transaction (`transact-args.ts`). */
+export function planOfStep(
   request: number,
   step: OwnerStep,
   partitions: number,
   encode: (args: readonly (Buffer | string)[]) => Buffer,
-): Routed {
+): Plan {
+  if ('spanned' in step && partitions > 1) return ROUND;
   const args =
     step.kind === 'watch' ? ['PIAZZA', 'WATCH', `${step.watch}`, ...step.keys] : transactArgs(step);
   const partition = partitionOf(step.slot, partitions);

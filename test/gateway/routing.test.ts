@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { checkCommand } from '../../src/redis/commands/check.ts';
 import { Failure } from '../../src/common/reply.ts';
 import { encodeCommand } from '../../src/redis/resp/writer.ts';
-import { routeCommand } from '../../src/gateway/routing.ts';
+import { planOf, ROUND } from '../../src/gateway/routing.ts';
 import { k0, k1, routed, settings, wanted } from '../support/fakes/gateway-world.ts';
 
 describe('routing of a command', () => {
@@ -33,10 +33,9 @@ describe('routing of a command', () => {
     expect(found.parts).to.have.length(settings.partitions);
   });
 
-  it('refuses to split what must happen as a whole', () => {
-    expect(routed('MSET', k0, '1', k1, '2')).to.deep.equal(
-      new Failure("CROSSSLOT Keys in request don't hash to the same slot"),
-    );
+  it('leaves to a round what must happen as a whole', () => {
+    for (const args of [['MSET', k0, '1', k1, '2'], ['SWAPDB', '0', '1'], ['DBSIZE']])
+      expect(routed(...args)).to.equal(ROUND);
   });
 
   it('lets the command say what is wrong if it names no key', () => {
@@ -50,7 +49,7 @@ describe('routing of a command', () => {
     const checked = checkCommand(args);
     if (checked instanceof Failure) throw new Error(checked.text);
     expect(
-      routeCommand(
+      planOf(
         1,
         checked.spec,
         { args, raw: encodeCommand(args) },
@@ -66,7 +65,7 @@ describe('routing of a command', () => {
     const args = [Buffer.from('EXISTS'), name, Buffer.from(k0)];
     const checked = checkCommand(args);
     if (checked instanceof Failure) throw new Error(checked.text);
-    const found = routeCommand(
+    const found = planOf(
       1,
       checked.spec,
       { args, raw: encodeCommand(args) },

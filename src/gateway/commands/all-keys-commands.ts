@@ -10,7 +10,6 @@ import type {
   DispatcherConnection as Connection,
 } from '../../redis/frontend/session/dispatcher.ts';
 import type { LocalSlave } from '../../redis/frontend/session/local-slave.ts';
-import { crossSlot } from '../../redis/resp/errors.ts';
 import { followedBy, type Ticket } from '../../redis/resp/reply-queue.ts';
 import { requestOf } from '../../redis/resp/request.ts';
 import { suspendUntilReply } from '../../redis/resp/suspension/suspended-command.ts';
@@ -51,11 +50,8 @@ export class AllKeysCommands<C extends Client> {
     const { connection } = client;
     const refusal = isFlush(spec) ? flushRefusal(args, options.allowFlush) : undefined;
     if (refusal !== undefined) return connection.reply(refusal);
-    const work = isRunInRound(spec)
-      ? forwarder.workOf(connection, 'command', [{ spec, args, database: connection.database }])
-      : undefined;
-    if (work !== undefined)
-      return forwarder.forward(connection, crossSlot, { work, wrap: this.#running(connection) });
+    if (forwarder.maySpan && isRunInRound(spec))
+      return forwarder.asSent(connection, spec, requestOf(args), this.#running(connection));
     if (isLabelQuery(spec)) return forwarder.command(connection, undefined, spec, requestOf(args));
     if (spec.name === 'dbsize') return this.run(connection, keyCountOf(connection.database));
     // The owner of a single partition does not see a flush as one command.

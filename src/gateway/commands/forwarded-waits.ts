@@ -15,7 +15,7 @@ import type { Ticket } from '../../redis/resp/reply-queue.ts';
 import { encodeCommand } from '../../redis/resp/writer.ts';
 import type { Asker } from '../direct/direct.ts';
 import type { Route } from '../direct/route.ts';
-import { routeCommand, routedIn } from '../routing.ts';
+import { routedIn } from '../routing.ts';
 import { type Args, type Forwarder, stopping } from './forwarder.ts';
 import type { HeldWrites } from './held-writes.ts';
 import type { NotificationOrder } from './notification-order.ts';
@@ -65,7 +65,7 @@ export class ForwardedWaits {
   ): () => void {
     const placed = this.#deps.forwarder.isStopping
       ? stopping
-      : routeCommand(0, spec, { args, raw: EMPTY }, this.#deps.forwarder.scopeOf(connection));
+      : this.#deps.forwarder.planFor(connection, spec, { args, raw: EMPTY });
     if (placed instanceof Failure || placed.kind !== 'single') {
       wait.outcome.answer(placed instanceof Failure ? placed : crossSlot);
       return () => undefined;

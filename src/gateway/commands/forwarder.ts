@@ -29,7 +29,7 @@ import { NO_SCRIPTS } from '../state.ts';
 import type { Waves } from '../waves/waves.ts';
 import { isOfSearch, mayStray, type Work } from '../waves/work.ts';
 import type { PassingOn } from '../wrapped-commands.ts';
-import type { Asker } from '../direct/direct.ts';
+import { type Asker, askerWith } from '../direct/direct.ts';
 import { type NotificationOrder } from './notification-order.ts';
 import { type HeldWrites } from './held-writes.ts';
 import {
@@ -37,12 +37,12 @@ import {
   isWrite,
   naming,
   type OnOneKey,
-  routeCommand,
+  type Plan,
+  planOf,
+  planOfStep,
   type Routed,
   routedIn,
-  routeStep,
   routeToKey,
-  type RoutingScope,
   type Single,
 } from '../routing.ts';
 import { type LongReplies } from '../long-replies.ts';
@@ -77,9 +77,10 @@ const NO_WATCHES: Work['watches'] = [];
 /** How a command is passed on. */
 interface Sending {
   readonly wrap?: TicketWrapper | undefined;
-  /** The command as a part of a job. */
+  /** The command as a part of a job. Without it, a command that needs a round is refused. */
   readonly work?: Work | undefined;
   readonly isScript?: boolean;
+  readonly isBlocking?: boolean;
 }
 
 const AS_SENT: Sending = {};
@@ -117,14 +118,12 @@ export class Forwarder {
     this.#deps = deps;
   }
 
-  /**
-   * Queues a command, which is passed on at the end of its batch. A command that cannot be routed, since it has keys of
-   * several partitions, needs its `work`.
-   */
-  forward(connection: Asker, routed: Routed | Failure, { wrap, work, isScript }: Sending = AS_SENT): void {
-    if (routed instanceof Failure && (routed !== crossSlot || work === undefined))
-      return connection.reply(routed);
-    const lanes = routed instanceof Failure ? undefined : routed;
+  /** Queues a command, which is passed on at the end of its batch. */
+  forward(connection: Asker, plan: Plan | Failure, sending = AS_SENT): void {
+    const { wrap, work, isScript, isBlocking } = sending;
+    if (plan instanceof Failure) return connection.reply(plan);
+    const lanes = plan.kind === 'round' ? undefined : plan;
+    if (lanes === undefined && work === undefined) return connection.reply(crossSlot);
     const deferred = connection.defer();
     const ticket = (lanes && this.#deps.routes.get(connection.id)?.forwarded(lanes, deferred)) ?? deferred;
     const answered = wrap === undefined ? ticket : wrap(ticket);
@@ -132,7 +131,8 @@ export class Forwarder {
     const expected = {
       mark: connection.context.mark,
       reports: reportsOf(lanes),
-      isScript: isScript === true,
+      isScript,
+      isBlocking,
     };
     const request = this.#deps.tickets.add(
       this.#deps.notificationOrder.reported(expected, mayWrite(lanes, work), answered),
@@ -177,7 +177,7 @@ export class Forwarder {
 
   command(connection: Asker, route: Route | undefined, spec: CommandSpec, request: Request): void {
     const step = route?.transactionFor({ spec, args: request.args, database: connection.context.database });
-    if (step === undefined) return this.#onKeys(connection, spec, request);
+    if (step === undefined) return this.asSent(connection, spec, request);
     // The transaction has one command, and its client gets only that command's reply.
     this.#onStep(connection, step, (ticket) =>
       onlyReply(connection.context.protocol === 3 ? withNulls(ticket) : ticket, isScript(spec)),
@@ -187,7 +187,10 @@ export class Forwarder {
   /** Forwards a command for which `isPlain` holds. Call `endPlain` after the last one that came with it. */
   plain(connection: Asker, spec: CommandSpec, command: OnOneKey): void {
     const { tickets, notificationOrder } = this.#deps;
-    const routed = routeToKey(tickets.next, spec, command, this.scopeOf(connection));
+    const routed = routeToKey(tickets.next, spec, command, {
+      sharding: this.sharding,
+      database: connection.context.database,
+    });
     if (!this.maySpan || this.isStopping) return this.forward(connection, routed);
     tickets.add(notificationOrder.reported(UNMARKED, routed.write, connection.defer()));
     this.#plain.push(routed);
@@ -212,8 +215,14 @@ export class Forwarder {
     return this.#deps.view()?.settings ?? this.#deps.options;
   }
 
-  scopeOf({ context: { database } }: Asker, isWhole = false): RoutingScope {
-    return { sharding: this.sharding, database, isWhole };
+  /** With `isWhole`, a read of several partitions is not split. */
+  planFor(
+    { context: { database } }: Asker,
+    spec: CommandSpec,
+    command: Parameters<typeof planOf>[2],
+    isWhole = false,
+  ): Plan | Failure {
+    return planOf(this.#deps.tickets.next, spec, command, { sharding: this.sharding, database, isWhole });
   }
 
   /** Whether commands may use keys of several partitions. */
@@ -236,13 +245,13 @@ export class Forwarder {
 
   #plainWork(
     connection: Asker,
-    routed: Routed,
+    routed: Single,
     { raw, key }: { readonly raw: Buffer; readonly key?: Key | undefined },
     commands: readonly Queued[],
   ): Work {
     return {
       form: 'plain',
-      partition: routed.kind === 'single' ? routed.partition : undefined,
+      partition: routed.partition,
       context: connection.context,
       raw,
       isRead: !isWrite(routed),
@@ -280,72 +289,54 @@ export class Forwarder {
   whole(
     connection: Asker,
     { spec, args }: Queued,
-    routed: Routed | Failure,
+    plan: Plan | Failure,
     { wrap, form, scripts = NO_SCRIPTS }: PassingOn & { readonly scripts?: Work['scripts'] },
   ): void {
-    const raw = routed instanceof Failure || routed.kind !== 'single' ? EMPTY : routed.bytes;
+    if (plan instanceof Failure) return connection.reply(plan);
+    if (plan.kind === 'round' && form === undefined) return connection.reply(spansWhenNumbered);
     const work = this.workOf(
       connection,
       isOfSearch(spec) ? undefined : form,
       [{ spec, args, database: connection.context.database }],
-      { scripts, raw },
+      { scripts, raw: plan.kind === 'single' ? plan.bytes : EMPTY },
     );
-    if (routed === crossSlot && form === undefined) connection.reply(spansWhenNumbered);
-    else this.forward(connection, naming(scripts, routed), { wrap, work, isScript: isScript(spec) });
+    this.forward(connection, naming(scripts, plan), { wrap, work, isScript: isScript(spec) });
   }
 
   /** Sends a command to the owners for one that takes several steps, such as a blocking command. */
   ask(connection: Asker, spec: CommandSpec, request: Request, ticket: Ticket): void {
-    const { tickets, notificationOrder, routes } = this.#deps;
-    const routed = routeCommand(
-      tickets.next,
-      spec,
-      this.encodedFor(connection, spec, request),
-      this.scopeOf(connection, true),
-    );
-    const work =
-      routed === crossSlot
-        ? this.workOf(connection, 'command', [
-            { spec, args: request.args, database: connection.context.database },
-          ])
-        : undefined;
-    if (routed instanceof Failure && work === undefined) return ticket.answer(routed);
-    if (this.isStopping) return ticket.answer(stopping);
-    const lanes = routed instanceof Failure ? undefined : routed;
-    const reported = notificationOrder.reported(
-      { mark: connection.context.mark, reports: 1, isBlocking: true },
-      mayWrite(lanes, work),
-      (lanes && routes.get(connection.id)?.forwarded(lanes, ticket)) ?? ticket,
-    );
-    this.#queue(
-      connection,
-      tickets.add(reported),
-      lanes && routedIn(connection.context, atOwner(lanes)),
-      work,
-    );
+    const plan = this.planFor(connection, spec, this.encodedFor(connection, spec, request), true);
+    if (plan instanceof Failure) return ticket.answer(plan);
+    const command = { spec, args: request.args, database: connection.context.database };
+    const work = plan.kind === 'round' ? this.workOf(connection, 'command', [command]) : undefined;
+    const atOwners = plan.kind === 'round' ? plan : atOwner(plan);
+    this.forward(askerWith(connection, ticket), atOwners, { work, isBlocking: true });
     this.passOn(connection.id);
   }
 
-  #onKeys(connection: Asker, spec: CommandSpec, request: Request): void {
+  /** Forwards a command as its client has sent it. `wrapped` changes the reply of one that goes to a round. */
+  asSent(connection: Asker, spec: CommandSpec, request: Request, wrapped?: TicketWrapper): void {
     const { args, raw } = request;
     if (isScript(spec)) return this.script(connection, [], { spec, args }, AS_IT_IS);
     // A client's cache needs one report for a command, so its reads are not split.
-    const scope = this.scopeOf(connection, connection.context.mark !== undefined && this.keepsReadsWhole);
-    const routed = routeCommand(
-      this.#deps.tickets.next,
-      spec,
-      this.encodedFor(connection, spec, request),
-      scope,
+    const isWhole = connection.context.mark !== undefined && this.keepsReadsWhole;
+    const plan = this.planFor(connection, spec, this.encodedFor(connection, spec, request), isWhole);
+    if (plan instanceof Failure) return connection.reply(plan);
+    const work = this.#workOfCommand(
+      connection,
+      plan,
+      { spec, args, database: connection.context.database },
+      raw,
     );
-    const commands = [{ spec, args, database: connection.context.database }];
-    const work =
-      !this.maySpan || isOfSearch(spec)
-        ? undefined
-        : routed instanceof Failure || routed.kind !== 'single' || mayStray(spec)
-          ? this.workOf(connection, 'command', commands, { raw })
-          : this.#plainWork(connection, routed, { raw }, commands);
-    const wrap = spec.lists && !(routed instanceof Failure) ? this.#gathered(connection, routed) : undefined;
-    this.forward(connection, routed, { wrap: hasNulls(spec, connection) ? withNulls : wrap, work });
+    const wrap = plan.kind === 'round' ? wrapped : spec.lists ? this.#gathered(connection, plan) : undefined;
+    this.forward(connection, plan, { wrap: hasNulls(spec, connection) ? withNulls : wrap, work });
+  }
+
+  #workOfCommand(connection: Asker, plan: Plan, command: Queued, raw: Buffer): Work | undefined {
+    if (!this.maySpan || isOfSearch(command.spec)) return undefined;
+    return plan.kind === 'single' && !mayStray(command.spec)
+      ? this.#plainWork(connection, plan, { raw }, [command])
+      : this.workOf(connection, 'command', [command], { raw });
   }
 
   /** Wraps a ticket so that a reply that comes in parts is reassembled. */
@@ -368,7 +359,6 @@ export class Forwarder {
     const named = allByName(step.kind === 'execute' ? step.commands : NOTHING, this.#deps.dispatcher.scripts);
     const { commands: done, scripts } = named;
     const work = step.kind === 'execute' ? this.#workOfExec(connection, step, named) : undefined;
-    if (work !== undefined && 'spanned' in step) return this.forward(connection, crossSlot, { wrap, work });
     const findsKeys = done.some(({ spec }) => isScript(spec) || spec.kind === 'ring' || isOfSearch(spec));
     const as = findsKeys ? inNameOf(connection.context.user, this.#deps.dispatcher.accounts.names) : [];
     const encode =
@@ -376,10 +366,10 @@ export class Forwarder {
         ? (args: Args): Buffer => this.shaped(connection, [...as, ...args])
         : encodeCommand;
     const told = step.kind === 'execute' ? { ...step, commands: done } : step;
-    const routed = routeStep(this.#deps.tickets.next, told, this.#deps.options.partitions, encode);
-    this.forward(connection, naming(scripts, routed), {
+    const plan = planOfStep(this.#deps.tickets.next, told, this.#deps.options.partitions, encode);
+    this.forward(connection, naming(scripts, plan), {
       wrap,
-      work: work && { ...work, raw: 'bytes' in routed ? routed.bytes : EMPTY },
+      work: work && plan.kind === 'single' ? { ...work, raw: plan.bytes } : work,
     });
   }
 
@@ -427,13 +417,8 @@ export class Forwarder {
       ...head,
       ...args,
     ]);
-    const routed = routeCommand(
-      this.#deps.tickets.next,
-      command.spec,
-      { args, raw, keys: place.keys },
-      this.scopeOf(connection),
-    );
-    this.whole(connection, { spec: command.spec, args }, routed, { scripts: named.scripts, ...passing });
+    const plan = this.planFor(connection, command.spec, { args, raw, keys: place.keys });
+    this.whole(connection, { spec: command.spec, args }, plan, { scripts: named.scripts, ...passing });
   }
 }
 

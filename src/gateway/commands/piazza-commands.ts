@@ -5,7 +5,7 @@
 import { databasesWithKeys, type ScatterGather } from '../../redis/commands/scatter-gather.ts';
 import { isHandledAt, type NameAt, piazzaSubcommandOf } from '../../redis/resp/piazza/subcommands.ts';
 import { type Batch, batchIn, clearingIn } from '../../redis/commands/piazza/batch.ts';
-import { crossSlot, noView, syntaxError, textOf, wrongArity } from '../../redis/resp/errors.ts';
+import { noView, syntaxError, textOf, wrongArity } from '../../redis/resp/errors.ts';
 import { isKeyword } from '../../redis/resp/parse/keyword.ts';
 import { checkCommand } from '../../redis/commands/check.ts';
 import { EMPTY } from '../../common/util/empty.ts';
@@ -26,7 +26,7 @@ import { isLibrariesChange } from '../../redis/frontend/session/functions.ts';
 import { type Carried, numberedCommandIn, tracedCommandIn } from '../wrapped-commands.ts';
 import type { Forwarder } from './forwarder.ts';
 import type { GatewayHost } from './gateway-host.ts';
-import { routeCommand, routeScan, routeSnapshot } from '../routing.ts';
+import { ROUND, routeScan, routeSnapshot } from '../routing.ts';
 import type { Sharding } from '../../common/slot.ts';
 
 /**
@@ -80,7 +80,7 @@ export class GatewayPiazzaCommands {
       const work = forwarder.workOf(connection, 'cut', [], { name: name?.toString('latin1') });
       if (more.length > 0) connection.reply(wrongArity('piazza|cut'));
       else if (work === undefined) connection.reply(new Failure('ERR a single partition needs no cut'));
-      else forwarder.forward(connection, crossSlot, { work });
+      else forwarder.forward(connection, ROUND, { work });
     },
     archive: (connection, args) => this.#archive(connection, args),
     apply: (connection, args) =>
@@ -187,8 +187,7 @@ export class GatewayPiazzaCommands {
       args: argv,
       raw: encodeCommand(argv),
     });
-    const scope = this.#router.forwarder.scopeOf(connection, true);
-    const routed = routeCommand(this.#router.nextRequest(), spec, { args, raw }, scope);
-    this.#router.forwarder.whole(connection, command, routed, carried);
+    const plan = this.#router.forwarder.planFor(connection, spec, { args, raw }, true);
+    this.#router.forwarder.whole(connection, command, plan, carried);
   }
 }

@@ -29,9 +29,9 @@ export interface Expected {
   /** The number of reports: one for each part of the command. */
   readonly reports: number;
   /** A blocking command that ends with nil has no report. */
-  readonly isBlocking?: true;
+  readonly isBlocking?: boolean | undefined;
   /** A script can return any status, also that of a search that has not started. */
-  readonly isScript?: boolean;
+  readonly isScript?: boolean | undefined;
 }
 
 interface Open {

@@ -10,7 +10,7 @@ import { slotOf } from '../../../src/common/slot.ts';
 import { type Instant, instant } from '../../../src/common/time.ts';
 import type { ClusterSettings, Configuration, View } from '../../../src/common/view.ts';
 import { encodeCommand } from '../../../src/redis/resp/writer.ts';
-import { routeCommand, type Routed } from '../../../src/gateway/routing.ts';
+import { planOf, type Routed } from '../../../src/gateway/routing.ts';
 import { largeLinkOf, type LinkName } from '../../../src/gateway/state.ts';
 import {
   checkInvariants,
@@ -64,12 +64,7 @@ export function routed(...argv: readonly string[]): Routed | Failure {
   const args = argv.map((arg) => Buffer.from(arg));
   const checked = checkCommand(args);
   if (checked instanceof Failure) return checked;
-  return routeCommand(
-    10,
-    checked.spec,
-    { args, raw: encodeCommand(args) },
-    { sharding: settings, database: 0 },
-  );
+  return planOf(10, checked.spec, { args, raw: encodeCommand(args) }, { sharding: settings, database: 0 });
 }
 
 /** The same, for commands that are known to be whole. */
