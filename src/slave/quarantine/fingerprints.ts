@@ -13,7 +13,7 @@ import { isScript, shaIn } from '../../redis/frontend/scripting/script-args.ts';
 import { stepIn } from '../../redis/search/steps.ts';
 
 /** The argument length from which `checksum` is faster than the loop in `hashOf`. */
-const LONG_BYTES = 48;
+const LONG_BYTES = 128;
 
 const FNV_PRIME = 0x0100_0193;
 const LOWER_CASE = 0x20;

@@ -40,7 +40,9 @@ const isAuth = (arg: Buffer): boolean => isKeyword(arg, 'auth');
 const isLogIn = ({ name }: CommandSpec, args: readonly Buffer[]): boolean =>
   name === 'auth' || (name === 'hello' && args.some(isAuth));
 
-const isQueuedLogIn = ({ spec, args }: Queued): boolean => isLogIn(spec, args);
+/** The arguments of a queued command are unpacked at each access, so most are not looked at. */
+const isQueuedLogIn = (queued: Queued): boolean =>
+  queued.spec.kind === 'connection' && isLogIn(queued.spec, queued.args);
 
 const loading = new Failure('LOADING Redis is loading the dataset in memory');
 

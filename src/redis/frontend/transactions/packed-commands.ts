@@ -9,9 +9,8 @@
 import { noteWork } from '../../../common/memory/drawing.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { DATABASES_MAX } from '../../../common/ids.ts';
-import { allocate } from '../../../common/util/large-buffers.ts';
 import { Failure } from '../../../common/reply.ts';
-import { putBytes } from '../../../common/util/short-copy.ts';
+import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
 import { joined } from '../../../common/util/slices.ts';
 import { checkCommand } from '../../commands/check.ts';
 import { PART_BYTES_MAX } from '../../../common/limits.ts';
@@ -80,7 +79,7 @@ export class CommandPacker {
   #reserve(length: number): void {
     if (this.#room.length - this.#at >= length) return;
     const usual = Math.min(ROOM_BYTES_MAX, Math.max(ROOM_BYTES_MIN, 2 * this.#room.length));
-    this.#room = allocate(Math.max(usual, length));
+    this.#room = roomFor(Math.max(usual, length));
     this.#at = 0;
   }
 }
