@@ -161,7 +161,11 @@ export function watch(cluster: Cluster, { server, connection, first, turnAt, giv
     const [turn, timeoutMs] = patienceFrom(turnAt?.());
     const isBroken = !connection.isOpen || process.life !== life;
     // No request times out while a slave is busy (B2), or while it is held back behind earlier ones (E12).
-    const takenAt = Math.max(sent.at, isStandalone(server) ? connection.resumedAt : 0, turn);
+    const takenAt = Math.max(
+      sent.at,
+      isSlave(server) || cluster.settings.partitions > 1 ? 0 : connection.resumedAt,
+      turn,
+    );
     const since = Math.max(takenAt, ...Array.from(cluster.slaves.values(), ({ saidBusyAt }) => saidBusyAt));
     const waitedMs = Math.min(world.now - since, isSlave(server) ? Infinity : server.sinceLeaderChangeMs);
     if (!isBroken && waitedMs < timeoutMs) return world.in(LOOK_MS, look);

@@ -191,7 +191,7 @@ export class Forwarder {
       sharding: this.sharding,
       database: connection.context.database,
     });
-    if (!this.maySpan || this.isStopping) return this.forward(connection, routed);
+    if (this.isStopping) return this.forward(connection, routed);
     tickets.add(notificationOrder.reported(UNMARKED, routed.write, connection.defer()));
     this.#plain.push(routed);
   }

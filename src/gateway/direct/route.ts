@@ -1,5 +1,5 @@
 /**
- * Chooses the path of one client's commands at a gateway that poses as a standalone Redis: directly to the slave in
+ * Chooses the path of one client's commands in a cluster with a single partition: directly to the slave in
  * this process (`direct.ts`), or forwarded over the network (`open-reads.ts`).
  */
 import { slot } from '../../common/ids.ts';

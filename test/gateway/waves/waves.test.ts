@@ -75,6 +75,12 @@ describe('a write behind a read of its connection', () => {
     }
   });
 
+  it('waits with a single partition, too', () => {
+    const scene = gatewayOf({ partitions: 1 });
+    scene.client.say('STRLEN a', 'INCR a');
+    expect(scene.land()).to.equal('single');
+  });
+
   it('waits for a read that is split among partitions', () => {
     expect(flightsOf('EXISTS a b; INCR a', BY_PARTITION)).to.deep.equal(['split', 'single']);
   });
