@@ -75,7 +75,7 @@ export const streams: readonly Bug[] = [
     rule: 'X6',
     leavesOut: 'A woken reader may ask a replica that does not have the entry yet, and sleeps on.',
     test: 'test/gateway/commands/gateway-commands.test.ts',
-    edits: [{ file: 'src/gateway/commands/forwarder.ts', find: 'atOwner(lanes)', replace: 'lanes' }],
+    edits: [{ file: 'src/gateway/commands/forwarder.ts', find: 'atOwner(plan)', replace: 'plan' }],
   },
   {
     name: 'consumers-wake-each-other',
