@@ -14,7 +14,7 @@
  * server of 0.5.0 that was never stopped.
  *
  * Version 0.6.0 (commit af172461) has restored that backup, was stopped and started, has restored the keys `logged:…`
- * again, and was killed. `test/deep/system/upgrades/released-machines.test.ts` opens the last three, and the backup.
+ * again, and was killed. `released-machines.test.ts` opens the last three, and the backup.
  *
  *     format-21-0.6.0-server           one Redis on one machine
  *     format-21-0.6.0-ring             the ring of `npm start`; `archive-2-0.6.0` is its archive
@@ -36,14 +36,14 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { archiveOutput } from '../../support/archive/programs.ts';
-import { noMachinesReason } from '../../support/processes/machines.ts';
-import { until } from '../../support/processes/program.ts';
-import { toolOutput } from '../../support/processes/tools.ts';
-import { machinesOfRing, startRing } from './released-machines.ts';
-import { releasedOpeners, RING } from './released-openers.ts';
-import { expectReplies } from './released-replies.ts';
-import { releasedScene } from './released-scene.ts';
+import { archiveOutput } from '../../../support/archive/programs.ts';
+import { noMachinesReason } from '../../../support/processes/machines.ts';
+import { until } from '../../../support/processes/program.ts';
+import { toolOutput } from '../../../support/processes/tools.ts';
+import { machinesOfRing, startRing } from '../../../system/upgrades/released-machines.ts';
+import { releasedOpeners, RING } from '../../../system/upgrades/released-openers.ts';
+import { expectReplies } from '../../../system/upgrades/released-replies.ts';
+import { releasedScene } from '../../../system/upgrades/released-scene.ts';
 
 const numbers = (length: number): string[] => Array.from({ length }, (_, index) => String(index));
 
