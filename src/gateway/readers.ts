@@ -44,7 +44,7 @@ const REST_MS = 1_000;
 /** Sends a command, or a part of one, to the follower where its client reads, or into its lane. */
 export function enterOrAsk(state: State, lane: Lane, forward: Forward, now: Instant): void {
   const reader = state.config.readFrom === 'any' ? readerOf(state, forward.client, lane, now) : undefined;
-  if (reader !== undefined) goBack(state, reader, forward.client, now);
+  if (reader !== undefined) goBack(state, reader, now);
   if (reader?.link?.open === true && !forward.isForOwner)
     return ask(state, reader.link, { reader, forward }, now);
   if (reader !== undefined) {
@@ -60,9 +60,9 @@ function stayFor(reader: Reader, forward: Forward): void {
   reader.atOwner += 1;
 }
 
-function goBack(state: State, reader: Reader, client: number, now: Instant): void {
+function goBack(state: State, reader: Reader, now: Instant): void {
   const mayGo = state.config.areFollowersStrong && reader.link === undefined && reader.atOwner === 0;
-  if (mayGo && now >= reader.backAt) reader.link = chooseLink(state, client, reader.lane);
+  if (mayGo && now >= reader.backAt) reader.link = chooseLink(state, reader.turn, reader.lane);
 }
 
 /** Moves a reader whose follower has refused a read to the owner, for at least `REST_MS`. */
@@ -81,7 +81,15 @@ function readerOf(state: State, client: number, lane: Lane, now: Instant): Reade
     crowdOut(state, client, places, now);
     return undefined;
   }
-  const reader: Reader = { lane, link: chooseLink(state, client, lane), atOwner: 0, backAt: now, sent: 0 };
+  const turn = places.values().next().value?.turn ?? (state.readerTurns += 1);
+  const reader: Reader = {
+    lane,
+    turn,
+    link: chooseLink(state, turn, lane),
+    atOwner: 0,
+    backAt: now,
+    sent: 0,
+  };
   state.readers.set(client, places.set(lane.partition, reader));
   state.readersCount += 1;
   return reader;
@@ -105,7 +113,7 @@ function crowdOut(state: State, client: number, places: ReadonlyMap<Partition, R
  * Chooses the replica that a client reads from: the slave in this process if possible, otherwise round-robin by client
  * and partition. Returns undefined for the owner.
  */
-function chooseLink(state: State, client: number, lane: Lane): ReadLink | undefined {
+function chooseLink(state: State, turn: number, lane: Lane): ReadLink | undefined {
   const { near } = state.config;
   const members = state.view?.configurations[lane.partition]?.members ?? [];
   const place = members.findIndex(({ slave }) => slave === near);
@@ -113,7 +121,7 @@ function chooseLink(state: State, client: number, lane: Lane): ReadLink | undefi
   const nearest = near === undefined || place < 0 ? undefined : state.readLinks.get(near);
   if (nearest !== undefined) return nearest;
   const links = members.slice(1).flatMap(({ slave }) => state.readLinks.get(slave) ?? []);
-  return [undefined, ...links][(client + lane.partition) % (links.length + 1)];
+  return [undefined, ...links][(turn + lane.partition) % (links.length + 1)];
 }
 
 interface Question {

@@ -232,6 +232,8 @@ export interface Lane {
 /** One client's reads of one partition. */
 export interface Reader {
   readonly lane: Lane;
+  /** The client's number among those with readers. Its id would not do: a server's ids are all even, or all odd. */
+  readonly turn: number;
   /** The link to the follower that answers the reads. Undefined if the owner does. */
   link: ReadLink | undefined;
   /** The number of the client's unanswered commands in the lane. */
@@ -316,6 +318,8 @@ export interface State {
   /** The readers, by client id and partition. */
   readonly readers: Map<number, Map<Partition, Reader> | typeof AT_OWNERS>;
   readersCount: number;
+  /** How many clients have had readers. */
+  readerTurns: number;
   /** Blocked lanes with commands in flight or queued. An idle lane may stay here until the next tick. */
   readonly troubled: Set<Lane>;
   /** The clients whose commands are given back, because one of them has strayed (Y1). */
@@ -362,6 +366,7 @@ export function newState(config: Config): State {
     readLinks: new Map(),
     readers: new Map(),
     readersCount: 0,
+    readerTurns: 0,
     troubled: new Set(),
     diverted: new Set(),
     waits: new Map(),

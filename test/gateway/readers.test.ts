@@ -7,7 +7,7 @@ import { get, k0, k1, set, viewOf, wanted, World } from '../support/fakes/gatewa
 
 const LATCHED = '-TRYAGAIN behind a refusal';
 
-/** s1 owns everything, s2 and s3 hold copies. Client 3 reads partition 0 at s1, client 4 at s2, client 5 at s3. */
+/** s1 owns everything, s2 and s3 hold copies. The first client reads partition 0 at s2, the second at s3, the third at s1. */
 function worldOfThree(config: Partial<ConstructorParameters<typeof World>[0]> = {}): World {
   const world = new World({ readFrom: 'any', ...config });
   world.view(viewOf(['s1 s2 s3', 's1 s2 s3', 's1 s2 s3', 's1 s2 s3']));
@@ -19,8 +19,8 @@ function worldOfThree(config: Partial<ConstructorParameters<typeof World>[0]> = 
 describe('reads from any', () => {
   it('go to the members by turns, over clients and over partitions', () => {
     const world = worldOfThree();
-    for (const client of [3, 4, 5]) world.commands(client, get(client, 0));
-    world.commands(3, get(6, 1), get(7, 2));
+    for (const client of [4, 5, 3]) world.commands(client * 512, get(client, 0));
+    world.commands(3 * 512, get(6, 1), get(7, 2));
     expect(world.sentTo('s1')).to.deep.equal(['resume 0', 'get3']);
     expect(world.askedOf('s2')).to.deep.equal(['get4', 'get6']);
     expect(world.askedOf('s3')).to.deep.equal(['get5', 'get7']);
@@ -30,6 +30,13 @@ describe('reads from any', () => {
       [4, '+a'],
       [6, '$-1'],
     ]);
+  });
+
+  it('go to both of two members, although all ids are even', () => {
+    const world = worldOfThree();
+    world.closeReads('s3');
+    for (const client of [4, 5]) world.commands(client * 512, get(client, 0));
+    expect([world.askedOf('s2'), world.sentTo('s1')]).to.deep.equal([['get4'], ['resume 0', 'get5']]);
   });
 
   it('stay with one member', () => {
@@ -43,7 +50,7 @@ describe('reads from any', () => {
     for (const client of [3, 4, 5]) world.commands(client, get(client, 0));
     expect(world.askedOf('s3')).to.deep.equal(['get3', 'get4', 'get5']);
     world.closeReads('s3');
-    world.commands(7, get(7, 0));
+    for (const client of [6, 7]) world.commands(client, get(client, 0));
     expect(world.askedOf('s2')).to.deep.equal(['get7']);
     const owners = worldOfThree({ near: slaveId('s1') });
     for (const client of [3, 4, 5]) owners.commands(client, get(client, 0));
@@ -83,6 +90,9 @@ describe('reads from any', () => {
     it('when the follower refuses, with all that was behind the refusal', () => {
       const world = worldOfThree();
       world.commands(4, get(10, 0), get(11, 0));
+      // After two clients at s3, it is the turn of s2 again.
+      world.commands(5, get(20, 0));
+      world.commands(6, get(21, 2));
       world.commands(7, get(12, 0));
       world.readReplies('s2', '-MOVED 1 elsewhere:1', '+b', '+c');
       expect(world.sentTo('s1')).to.deep.equal(['resume 0', 'get10', 'get11']);

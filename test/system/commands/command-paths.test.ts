@@ -90,7 +90,8 @@ describe('the paths of a command', () => {
 
   it('agree when a follower answers reads', async () => {
     const [follower] = (await ring.where('a')).copies;
-    expectSame(await repliesAt(HOST, ring.ports.port, false));
+    // Clients read at the owner and at the follower by turns.
+    for (let client = 0; client < 2; client += 1) expectSame(await repliesAt(HOST, ring.ports.port, false));
     expect(await ring.readsAsFollower(follower.id)).to.be.above(100);
   });
 });
