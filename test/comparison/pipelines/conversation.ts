@@ -11,6 +11,10 @@ export interface Sent {
 
 const PIPELINE_MAX = 200;
 
+/** When these change nothing, Piazza and Valkey disagree on whether they count for `WATCH` (`corner-cases.md`). */
+const isUnclearToWatch = (command: Command): boolean =>
+  command.some((arg) => /^(APPEND|LTRIM|PEXPIREAT)$/i.test(arg));
+
 const answered = (commands: readonly Command[]): readonly Sent[] =>
   commands.map((command) => ({ command, isMuted: false }));
 
@@ -62,9 +66,8 @@ export class Conversation {
 
   #transaction(): readonly Command[] {
     const [dice, random] = [this.#dice, this.#random];
-    const watching = dice.oneIn(3)
-      ? [random.of('WATCH @string @any'), ...(dice.oneIn(3) ? [] : this.#several(20))]
-      : [];
+    const meanwhile = dice.oneIn(3) ? [] : this.#several(20).filter((command) => !isUnclearToWatch(command));
+    const watching = dice.oneIn(3) ? [random.of('WATCH @string @any'), ...meanwhile] : [];
     const queued = dice.oneIn(20) ? [] : this.#several(12);
     return [...watching, ['MULTI'], ...queued, [dice.oneIn(10) ? 'DISCARD' : 'EXEC']];
   }

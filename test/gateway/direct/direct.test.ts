@@ -156,6 +156,21 @@ describe('commands at a gateway in a slave', () => {
     });
   });
 
+  it('follow the keyless commands of a transaction before them, at any machine', () => {
+    for (const machine of [owner, other]) {
+      const lines = [
+        'MULTI',
+        'INCR n',
+        'CLIENT SETNAME early',
+        'EXEC',
+        'CLIENT GETNAME',
+        'CLIENT SETNAME late',
+      ];
+      const client = redis.clientAt(machine);
+      expect([client.say(...lines).at(-2), ...client.say('CLIENT GETNAME')]).to.deep.equal(['early', 'late']);
+    }
+  });
+
   describe('with WATCH', () => {
     const CHANGES: Record<string, () => readonly [before: () => void, between: () => void]> = {
       'direct, and EXEC is forwarded': () => [renewLeases, untilLeasesLapse],

@@ -116,7 +116,8 @@ export class MultiCommands<C extends Client> {
         : all && this.#finishOf(client, all);
     // Reserve the reply's position before the commands run, so that messages the client publishes to itself follow it.
     if (step.kind === 'alone') connection.defer().answer(finish?.([]));
-    else if (finish !== undefined && all?.some(isSelect) === true) this.#finishFirst(client, step, finish);
+    else if (finish !== undefined && all?.some(concernsLaterCommands) === true)
+      this.#finishFirst(client, step, finish);
     else this.#role.onTransaction(client, step, finish);
   }
 
@@ -189,9 +190,7 @@ export class MultiCommands<C extends Client> {
     return database instanceof Failure ? undefined : database;
   }
 
-  /**
-   * Runs a transaction that contains SELECT. Later commands are held back, since its outcome decides their database.
-   */
+  /** Runs a transaction, and holds the client's later commands back until its keyless ones have run, too. */
   #finishFirst(client: C, step: OwnerStep, finish: Finish): void {
     const exec = suspend(client.connection);
     this.#role.onTransaction(client, step, (theirs) => {
@@ -208,3 +207,9 @@ export class MultiCommands<C extends Client> {
 }
 
 const isSelect = ({ spec }: Pick<Queued, 'spec'>): boolean => spec.name === 'select';
+
+const WITHOUT_STATE: ReadonlySet<string> = new Set(['ping', 'echo', 'time']);
+
+/** Whether a keyless command may change or show what the client's next one does, as SELECT and CLIENT SETNAME do. */
+const concernsLaterCommands = ({ spec: { kind, name } }: Queued): boolean =>
+  (kind === 'connection' || kind === 'server') && !WITHOUT_STATE.has(name);
