@@ -9,7 +9,7 @@
  */
 import { KEY_BYTES_MAX } from '../../../common/limits.ts';
 import { set } from '../../../redis/datatypes/string/values.ts';
-import { type CommandContext, contextIn } from '../../../redis/commands/context.ts';
+import { type CommandContext, contextIn, DEFAULT_CONTEXT } from '../../../redis/commands/context.ts';
 import { key, keyIn } from '../../../common/ids.ts';
 import { copyOfPart } from '../../../common/util/short-copy.ts';
 import { partitionOf, type Sharding, slotOfKey } from '../../../common/slot.ts';
@@ -58,7 +58,11 @@ export class PlainWrites {
     input.at = next;
     const { bytes, database = session.database } = args;
     const value = copyOfPart(bytes, args.from, args.to);
-    return wantedBy([SHOWN, copyOfPart(bytes, from, to), value], view.settings, contextIn(session, database));
+    return wantedBy(
+      [SHOWN, copyOfPart(bytes, from, to), value],
+      view.settings,
+      unmarkedIn(session, database),
+    );
   }
 
   /** Whether the fast path may set the key just parsed. */
@@ -69,6 +73,10 @@ export class PlainWrites {
     );
   }
 }
+
+/** The connection's mark would be that of an earlier command. */
+const unmarkedIn = (context: CommandContext, database: number): CommandContext =>
+  contextIn(context.mark === undefined ? context : DEFAULT_CONTEXT, database);
 
 function wantedBy(
   args: readonly [Buffer, Buffer, Buffer],
